@@ -60,12 +60,20 @@ export function deletedPasswords({ model }: Future): Iterable<Risk> {
   return deletedPasswordsOf(model, [...model.state.items.values()].filter(isSet));
 }
 
-/** Finds the generated Secrets that are deleted while volumes of these sets stay. */
-export function* deletedPasswordsOf(model: Model, sets: readonly SetItem[]): Iterable<Risk> {
+/**
+ * Finds the generated Secrets that are deleted while volumes of these sets stay.
+ * @param retainsVolumes true if steps that the model lacks will retain the volumes
+ */
+export function* deletedPasswordsOf(
+  model: Model,
+  sets: readonly SetItem[],
+  retainsVolumes = false,
+): Iterable<Risk> {
   const deleted = model.deleted();
   const deletedUids = new Set(deleted.map(({ uid }) => uid));
   const keepsVolume = (claim: SimulatedObject): boolean =>
-    !deletedUids.has(claim.uid) || reclaimPolicyOf(model.boundVolume(claim)) === 'Retain';
+    volumeOf(claim) !== undefined &&
+    (retainsVolumes || !deletedUids.has(claim.uid) || reclaimPolicyOf(model.boundVolume(claim)) === 'Retain');
   for (const set of sets) {
     const secret = generatedSecretOf(set);
     // The Secrets of a namespace go with it, even if they couldn't be read.

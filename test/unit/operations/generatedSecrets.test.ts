@@ -273,6 +273,14 @@ describe('Delete', () => {
         retain(api);
       },
     ],
+    'the plan retains the volumes': [{ ...ofManifest, retainVolumes: true }, () => undefined],
+    'the set is already gone, and the plan retains the volumes': [
+      { ...ofManifest, retainVolumes: true },
+      (api) => {
+        api.remove('StatefulSet', 'db');
+        for (const pod of ['db-0', 'db-1']) api.remove('Pod', pod);
+      },
+    ],
   };
   for (const [when, [operation, prepare]] of Object.entries(warnings)) {
     it(`warns that the password is lost if ${when}`, async () => {

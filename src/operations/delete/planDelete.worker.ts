@@ -62,7 +62,11 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
   // The checks of a plan don't see the sets that an earlier deletion has left only in the manifest.
   const earlierSets = sets.filter((set) => !found.includes(set) && generatedSecretOf(set));
   if (earlierSets.length === 0) return { steps, risks };
-  const passwords = deletedPasswordsOf(simulate(snapshot, steps).model, earlierSets, operation.retainVolumes);
+  const passwords = deletedPasswordsOf(
+    simulate(snapshot, steps).healed.model,
+    earlierSets,
+    operation.retainVolumes,
+  );
   return { steps, risks: [...risks, ...passwords] };
 }
 

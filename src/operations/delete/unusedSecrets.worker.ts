@@ -1,10 +1,12 @@
 import { GENERATED_LABEL } from '../../domain/secrets.ts';
+import { isAllowed } from '../../plans/draft.worker.ts';
 import {
   isClaim,
   isPod,
   nameKey,
   type SetItem,
   type SimulatedObject,
+  stepObject,
   types,
 } from '../../plans/model/item.ts';
 import { isUnchecked, type Model } from '../../plans/model/model.ts';

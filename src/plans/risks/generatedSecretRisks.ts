@@ -72,8 +72,7 @@ export function* deletedPasswordsOf(
   const deleted = model.deleted();
   const deletedUids = new Set(deleted.map(({ uid }) => uid));
   const keepsVolume = (claim: SimulatedObject): boolean =>
-    volumeOf(claim) !== undefined &&
-    (retainsVolumes || !deletedUids.has(claim.uid) || reclaimPolicyOf(model.boundVolume(claim)) === 'Retain');
+    retainsVolumes || !deletedUids.has(claim.uid) || reclaimPolicyOf(model.boundVolume(claim)) === 'Retain';
   for (const set of sets) {
     const secret = generatedSecretOf(set);
     // The Secrets of a namespace go with it, even if they couldn't be read.

@@ -4,6 +4,7 @@ import { bundles as build } from '../lib/bundle.ts';
 import * as assist from './assist.ts';
 import * as bundles from './bundles.ts';
 import * as charts from './charts.ts';
+import * as drain from './drain.ts';
 import * as files from './files.ts';
 import * as firstRows from './firstRows.ts';
 import * as forward from './forward.ts';
@@ -33,6 +34,7 @@ const benches: Readonly<Record<string, () => Promise<BenchResult[]>>> = {
   names: connectByName.run,
   logs: logs.run,
   plans: plans.run,
+  drain: drain.run,
   files: files.run,
 };
 

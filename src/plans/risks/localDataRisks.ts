@@ -19,8 +19,8 @@ import { controllerOf, isPod, nameKey, type PodItem, type SimulatedObject, types
 import type { Model } from '../model/model.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import { revisionOf } from '../model/sets.ts';
-import type { Rollout } from '../simulation/rollout.ts';
 import type { Future } from '../simulation/future.ts';
+import type { Rollout } from '../simulation/rollout.ts';
 
 // What a pod has, but doesn't pass on to its successor: files outside claims, and resources from a resize.
 

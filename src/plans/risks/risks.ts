@@ -13,9 +13,9 @@ import { controllerOf, hasType, isClaim, isPod, isSet, types } from '../model/it
 import { isUnchecked, type Model, reclaimPolicyOf, volumeOf } from '../model/model.ts';
 import { stepObjects } from '../model/refs.ts';
 import { offsetIn, revisionOf } from '../model/sets.ts';
+import { readyPods } from '../simulation/availability.ts';
 import { isCovered, requiredPods } from '../simulation/budgets.ts';
 import { contestedPort } from '../simulation/daemonSetController.ts';
-import { readyPods } from '../simulation/availability.ts';
 import { hasLostVolume, hasUnknownContents } from '../simulation/dataAtStake.ts';
 import { lacksClaims } from '../simulation/statefulSetController.ts';
 import type { Step } from '../steps/table.worker.ts';

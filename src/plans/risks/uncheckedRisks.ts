@@ -3,8 +3,8 @@ import type { Risk } from '../dialog/riskTypes.ts';
 import { isClaim, isPod, type Type, types } from '../model/item.ts';
 import { type ClusterState, isUnchecked, type Unchecked, volumeOf } from '../model/model.ts';
 import { hidesDataLoss } from '../model/unreadData.ts';
-import { isPlacementChange } from '../simulation/rollout.ts';
 import type { Future } from '../simulation/future.ts';
+import { isPlacementChange } from '../simulation/rollout.ts';
 import { isTooLarge } from '../simulation/statefulSetController.ts';
 
 /** Finds out whether it is unknown if the new pods can start. */

@@ -52,12 +52,9 @@ test("Preview Drain warns about a set's only pod, and about its budget", async (
   // The budget would block kubectl's dry run in the next test.
   t.after(() => cluster.delete('pdb', 'single', namespace));
   const [{ text }] = await answering([], () => previewDrain(commandDeps(worker), node));
-  assert.match(
-    text,
-    /^Drain preview for node risky-1 in .*\. single-0 won't come back on the current nodes: The drain cordons node risky-1\.\n/,
-  );
-  assert.match(text, /No pod of single will be ready|StatefulSet single will have no ready pod/);
-  assert.match(text, /PodDisruptionBudget single delays or blocks the drain/);
+  assert.match(text, /^Drain preview for node risky-1 in .*\. The drain can't finish\.\n/);
+  assert.match(text, /If the change goes on: .*single will have no ready pod/);
+  assert.match(text, /PodDisruptionBudget single doesn't allow the eviction of single-0/);
 });
 
 test('Preview Drain shows only a dry run, also in a read-only context', async (t) => {

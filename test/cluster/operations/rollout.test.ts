@@ -335,31 +335,6 @@ describe('rolling updates', { concurrency: 4 }, () => {
     await eventually('nothing is blocked', async () => (await it.row())?.blocked === undefined);
   });
 
-  test('a drain preview counts the pods of a node against their budget', async () => {
-    await using it = await world('budget');
-    await it.apply({ replicas: 0, parallel: true });
-    const { set } = await eventually('db has a row', () => it.row());
-    const kubectl = (...args: readonly string[]): Promise<string> =>
-      shared.must(['-n', set.namespace, ...args]);
-    const nodeName = await kubectl('get', 'nodes', '-o', 'jsonpath={.items[0].metadata.name}');
-    await kubectl(
-      'patch',
-      'sts/db',
-      '-p',
-      JSON.stringify({ spec: { replicas: 2, template: { spec: { nodeName } } } }),
-    );
-    await kubectl('create', 'pdb', 'db', '--selector=app=db', '--min-available=1');
-    await isReady(it, 'db-0:1 db-1:1');
-    await kubectl('wait', 'pdb/db', '--for=jsonpath={.status.disruptionsAllowed}=1');
-    const { risks } = await planOf(it.worker, { type: 'drain', node: nodeName });
-    // The node may also have pods of other tests.
-    assert.ok(
-      risks.some(
-        ({ code, message }) => code === 'budget' && /\bdb\b.* 1 required, 0 on other nodes/.test(message),
-      ),
-    );
-  });
-
   test('with Parallel and maxUnavailable, an outdated pod uses up the budget (kubernetes/kubernetes#137409)', async (t) => {
     const version = await shared.must(['get', '--raw', '/version']);
     if (Number(/"v1\.(\d+)\./.exec(version)?.[1]) > 36)

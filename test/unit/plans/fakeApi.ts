@@ -20,6 +20,7 @@ type TypeName = keyof typeof types;
 
 const CLUSTER_SCOPED = new Set(['Node', 'Namespace', 'PersistentVolume', 'StorageClass']);
 const REASONS = {
+  401: 'Unauthorized',
   403: 'Forbidden',
   404: 'NotFound',
   409: 'Conflict',

@@ -30,7 +30,19 @@ const cannotStart = {
   ],
 };
 
-/** Returns a set in an update. Each pod is `old`, `updated`, or `stuck` or `broken` with the new revision. */
+/** Returns the status of a pod that has failed its readiness probe since its start. */
+function unready(seconds: number) {
+  const startedAt = new Date(Date.now() - seconds * 1000).toISOString();
+  return {
+    phase: 'Running',
+    conditions: [{ type: 'Ready', status: 'False', lastTransitionTime: startedAt }],
+    containerStatuses: [
+      { name: 'main', ready: false, started: true, restartCount: 0, state: { running: { startedAt } } },
+    ],
+  };
+}
+
+/** Returns a set in an update. Each pod is `old`, or has the new revision and one of the states above. */
 function updating(pods: readonly string[], spec: object = {}, podSpec: object = {}) {
   const template = (image: string) => ({ spec: { containers: [{ name: 'main', image }], ...podSpec } });
   const templates = { old: template('app:1'), updated: template('app:2') };
@@ -54,7 +66,9 @@ function updating(pods: readonly string[], spec: object = {}, podSpec: object = 
     const nodeName = state === 'stuck' ? undefined : 'n1';
     return item('Pod', `db-${i}`, metadata, {
       spec: { ...templates[revision].spec, nodeName },
-      status: { stuck: pending, broken: cannotStart }[state] ?? ready,
+      status:
+        { stuck: pending, broken: cannotStart, starting: unready(5), unready: unready(7_200) }[state] ??
+        ready,
     });
   });
   return [set, ...items, ...revisions] as const;
@@ -179,4 +193,43 @@ test("a released hold doesn't promise a rollout that waits for a pod", () => {
   const text = dialogText(plan, { known: { continuesRollout: true } }).join('\n');
   assert.doesNotMatch(text, /^The rollout goes on/m);
   assert.match(text, /^If the change goes on: Re-creating db-0, db-1 applies another revision/m);
+});
+
+test('a revision whose pod has never become ready counts as failing, but not during its start', () => {
+  const titleWith = (state: string) => dialogOf(updating(['old', 'old', state]), deletePod('db-0'))[0];
+  assert.match(titleWith('unready') ?? '', /^Go\? db-0 probably won't come back/);
+  assert.doesNotMatch(titleWith('starting') ?? '', /probably/);
+});
+
+test("a scale-up of a set that no node takes says that the new pod won't start", () => {
+  const { risks } = predicted(
+    updating(stuck, {}, { nodeSelector: { disk: 'ssd' } }),
+    scale(4),
+    nodeWith(ready),
+  );
+  assert.match(
+    risks.find(({ code }) => code === 'obstacle')?.message ?? '',
+    /^db-3 won't start on the current nodes: .*disk=ssd/,
+  );
+});
+
+test('the conditional part of a risk names only the nodes of its own pods', () => {
+  const containers = [{ name: 'main', image: 'app:1', volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
+  const [set, ...others] = updating(
+    ['old', 'old', 'broken'],
+    {},
+    { containers, volumes: [{ name: 'data', hostPath: { path: '/data' } }] },
+  );
+  const spread = others.map((one) =>
+    one.kind === 'Pod' ? { ...one, node: one.name.replace('db-', 'n') } : one,
+  );
+  const nodes = new Map(
+    ['n0', 'n1', 'n2'].map((name) => [name, trimNode({ metadata: { name }, status: ready })]),
+  );
+  const { risks } = predicted([set, ...spread], deletePod('db-2'), { nodes, hasAllNodes: true });
+  const messages = risks.filter(({ code }) => code === 'host-path').map(({ message }) => message);
+  assert.deepEqual(
+    messages.map((text) => / on (n\d.*)\.$/.exec(text)?.[1]),
+    ['n2', 'n0, n1'],
+  );
 });

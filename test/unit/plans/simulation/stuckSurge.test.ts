@@ -80,3 +80,16 @@ test("a pending pod's successor doesn't start either while the old pod stays", (
     [],
   );
 });
+
+test('a delayed effect has no obstacle that has healed by then', () => {
+  const items = stuckSurge(PENDING_PODS + 2, '0/9 nodes are available: 1 Insufficient cpu.');
+  const object = stepObject(items.find(({ name }) => name === 'old-n6') ?? assert.fail());
+  const delayed = predicted(items, () => ({ type: 'deletePod', object })).effects.filter(
+    ({ isDelayed }) => isDelayed,
+  );
+  assert.ok(delayed.length > 0);
+  assert.deepEqual(
+    delayed.filter(({ obstacle }) => obstacle),
+    [],
+  );
+});

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { exclusiveCluster } from '../../../dev/cluster/cluster.ts';
-import { delays } from '../../../dev/cluster/kwok.ts';
-import { workload } from '../../../dev/cluster/workload.ts';
-import { eventually } from '../../../dev/lib/waiting.ts';
-import { seeded } from '../../support/random.ts';
-import { rounds, seed } from '../../support/seed.ts';
-import { clientOf } from '../support.ts';
-import { planWith } from './clientSupport.ts';
-import { pick, type Random } from './kubectl/changes.ts';
-import { Scenario, type Pod } from './scenarioSupport.ts';
+import { exclusiveCluster } from '../../../../dev/cluster/cluster.ts';
+import { delays } from '../../../../dev/cluster/kwok.ts';
+import { workload } from '../../../../dev/cluster/workload.ts';
+import { eventually } from '../../../../dev/lib/waiting.ts';
+import { seeded } from '../../../support/random.ts';
+import { rounds, seed } from '../../../support/seed.ts';
+import { clientOf } from '../../support.ts';
+import { planWith } from '../clientSupport.ts';
+import { pick, type Random } from '../kubectl/changes.ts';
+import { Scenario, type Pod } from '../scenarioSupport.ts';
 
 // Compares Preview Drain with the dry run of `kubectl drain`, for random pods on a node.
 
@@ -86,21 +86,23 @@ for (let i = 0; i < rounds(6, 60); i++) {
     await Promise.all(
       Array.from({ length: pick(random, [2, 5, 8]) }, (_, at) => start(randomPod(random, at))),
     );
-    const { risks, steps, kubectl } = await planWith(client, { type: 'drain', node: NODE });
+    const { risks, steps, kubectl } = await planWith(client, {
+      type: 'drain',
+      node: NODE,
+      onlyPreviews: true,
+    });
     const [command = []] = kubectl as readonly (readonly string[])[];
-    for (const [option, other] of [
-      ['--force', '--delete-emptydir-data'],
-      ['--delete-emptydir-data', '--force'],
+    for (const [code, option, other] of [
+      ['drain-force', '--force', '--delete-emptydir-data'],
+      ['drain-empty-dir', '--delete-emptydir-data', '--force'],
     ] as const) {
       const refused = await refusedWith(other);
-      const { message = '', objects = [] } = risks.find((risk) => risk.message.includes(option)) ?? {};
+      const { message = '', objects = [] } = risks.find((risk) => risk.code === code) ?? {};
       assert.deepEqual(objects.map(({ name }) => name).sort(), refused, option);
       for (const name of refused) assert.ok(message.includes(name), message);
       assert.equal(command.includes(option), refused.length > 0, command.join(' '));
     }
     const evicted = podsIn(await cluster.must(steps.length > 0 ? command : DRAIN));
-    // The preview leaves out finished pods without claims.
-    const unfinished = evicted.filter((name) => !/succeeded|failed/.test(name));
-    assert.deepEqual(steps.map(({ object }) => object.name).sort(), unfinished);
+    assert.deepEqual(steps.map(({ object }) => object.name).sort(), evicted);
   });
 }

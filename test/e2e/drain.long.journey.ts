@@ -7,7 +7,7 @@ import { journey } from './journey.ts';
 journey(
   'drain',
   'drains and uncordons three nodes in turn, with a reload during the first drain',
-  {},
+  { closesWindow: true },
   async ({ window, cluster, t }) => {
     using observer = new Observer(cluster);
     await using pool = new Pool(cluster, observer, 'rack');

@@ -15,6 +15,7 @@ export async function drainNode(deps: ConfirmDeps, arg?: unknown): Promise<void>
     operation: { type: 'drain', node: name },
     message: (place) => vscode.l10n.t('Drain node {0} in {1}?', name, place),
     action: vscode.l10n.t('Drain'),
+    losingAction: vscode.l10n.t('Drain, Delete Data'),
     name,
     progressTitle: vscode.l10n.t('Draining {0}', name),
   });

@@ -87,7 +87,7 @@ export function withWaits(step: EvictPodStep, start: Model, expected: Model): Ev
     // If its budget is relaxed later, the user has confirmed no price for it.
     const isReady = start.wasServing(pod);
     const readyPeers = isReady ? (set.raw.spec?.replicas ?? 1) - 1 : 0;
-    return { ...step, readyPeers, awaitsSuccessor: isReady && !findNodeObstacle(start, pod) };
+    return { ...step, isHeld, readyPeers, awaitsSuccessor: isReady && !findNodeObstacle(start, pod) };
   }
   const awaitsSuccessor = expected.newPods.some(
     (next) => next.name === pod.name && isOwnedBy(next, set) && next.isReady,

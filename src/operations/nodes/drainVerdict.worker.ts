@@ -1,6 +1,7 @@
+import { isSameJson } from '../../base/json.ts';
 import type { DrainBlocker } from '../../plans/dialog/drainRiskTypes.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
-import { type PodItem, refOf, types } from '../../plans/model/item.ts';
+import { controllerOf, type PodItem, refOf, types } from '../../plans/model/item.ts';
 import type { Model } from '../../plans/model/model.ts';
 import { isAvailable } from '../../plans/model/sets.ts';
 import type { Drain } from '../../plans/plan.ts';
@@ -47,19 +48,30 @@ export function summarizeDrain(
   };
 }
 
-/** Returns a risk for each thing that keeps pods on the node. The first pod of a group holds up the others. */
+/** Returns a risk for each thing that keeps pods on the node. A group's first pod holds up the others. */
 export function blockerRisks(expected: Future): readonly Risk[] {
+  const { model } = expected;
   const groups = [...Map.groupBy(remainingPods(expected), ({ step }) => step.group).values()];
-  const blocked = groups.map((group) => ({
-    blocker: findBlocker(expected.model, group[0] as RemainingPod),
-    objects: group.map(({ pod }) => pod),
-  }));
-  const keyOf = ({ blocker, objects: [pod] }: (typeof blocked)[number]) =>
-    JSON.stringify([blocker, pod?.namespace]);
-  return [...Map.groupBy(blocked, keyOf).values()].flatMap((same) => {
-    const objects = same.flatMap((one) => one.objects);
-    return same[0] ? { code: 'drain-blocked', ...same[0].blocker, objects } : [];
+  const held = groups.flatMap((group) => {
+    const all = group.map((one) => ({ pod: one.pod, blocker: findBlocker(model, one) }));
+    return all.filter(
+      ({ pod, blocker }) =>
+        isSameJson(blocker, all[0]?.blocker) && (blocker.type !== 'termination' || pod.isTerminating),
+    );
   });
+  const returning = model.newPods
+    .filter(
+      (pod) =>
+        (pod.node ?? model.assumedNodes.get(pod)) === model.drainedNode &&
+        controllerOf(pod)?.kind === 'StatefulSet',
+    )
+    .map((pod) => ({ pod, blocker: { type: 'return' } as const }));
+  const byBlocker = Map.groupBy([...held, ...returning], ({ blocker, pod }) =>
+    JSON.stringify([blocker, pod.namespace]),
+  );
+  return [...byBlocker.values()].flatMap((same) =>
+    same[0] ? { code: 'drain-blocked', ...same[0].blocker, objects: same.map(({ pod }) => pod) } : [],
+  );
 }
 
 function findBlocker(model: Model, { step, pod }: RemainingPod): DrainBlocker {
@@ -67,10 +79,7 @@ function findBlocker(model: Model, { step, pod }: RemainingPod): DrainBlocker {
   const budgets = blockingBudgets(model, pod);
   const [budget] = budgets;
   if (budgets.length > 1) return { type: 'budgets', budgets: budgets.map(({ name }) => name) };
-  if (!budget) {
-    const isNodeDown = model.isStuck(pod);
-    return { type: 'termination', pod: isNodeDown ? '' : pod.name, isNodeDown };
-  }
+  if (!budget) return { type: 'termination', isNodeDown: model.isStuck(pod) };
   const unready = model.pods.filter((one) => isCovered(one, budget) && !isAvailable(one) && !one.hasEnded);
   const tied = unready.filter((one) => model.obstacles.get(one)?.awaitsUncordon);
   const awaited = (tied.length > 0 ? tied : unready).map(({ name }) => name);

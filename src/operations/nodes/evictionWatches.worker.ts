@@ -2,7 +2,7 @@ import type { V1PodDisruptionBudget } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
-import type { Clock } from '../../base/timers.ts';
+import { sentence } from '../../base/text.ts';
 import { until } from '../../base/waiting.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Delta, Json, RawObject } from '../../kube/api/types.ts';
@@ -11,16 +11,24 @@ import type { EvictionWait, EvictionWatches } from '../../plans/steps/stepHandle
 import { stateText } from '../../state/causes/reasonText.ts';
 import { isSettling } from '../../state/members/podState.ts';
 import type { Session } from '../../state/session/session.ts';
+import { Investigations } from '../../views/polls/investigations.worker.ts';
 import { everyMemberRow } from '../../views/rows/memberRows.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import type { OrdinalRow } from '../../views/rows/rows.ts';
 import type { ViewServices } from '../../views/services.ts';
 import { memberStateText } from '../../views/text/podText.ts';
 
-/** How often (ms) to look again without an event: causes depend on time, and webhooks can't be watched. */
+/** How often (ms) to look again without an event, because causes depend on the time. */
 const TICK_MS = 1_000;
-/** The longest pause (ms) before a deferred eviction is tried again. It is that of kubectl. */
+/** The longest pause (ms) before a deferred eviction is tried again. Webhooks can't be watched. */
 const RETRY_MS = 5_000;
+const MEMBER_RESOURCES = ['statefulsets', 'pods'] as const;
+
+/** Why a wait goes on: a member, a text, or both. */
+interface Delay {
+  readonly member?: OrdinalRow | undefined;
+  readonly text?: string;
+}
 
 /** The waits of one run. Each watch starts when it is first needed. */
 export class SessionEvictionWatches implements EvictionWatches, Disposable {
@@ -29,8 +37,11 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
   readonly #changed = new Emitter<void>();
   readonly #disposables = new DisposableStore();
   readonly #started = new Set<string>();
-  /** By node. Missing until its pods are listed. */
-  readonly #podUids = new Map<string, Set<string>>();
+  readonly #watches: Pick<ResourceWatch<unknown>, 'state'>[] = [];
+  #investigations: Investigations | undefined;
+  readonly #awaitedMembers = new Map<EvictionWait, OrdinalRow>();
+  /** The pods on the drained node. Undefined until they are listed. */
+  #podUids: Set<string> | undefined;
   /** By namespace: how often a budget has changed to allow an eviction. */
   readonly #openings = new Map<string, number>();
 
@@ -39,48 +50,44 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
     this.#session = session;
   }
 
-  async untilPeersAreReady(wait: EvictionWait, count: number): Promise<void> {
-    await this.#untilMembers(wait, (members) => {
-      const peers = members.filter((row) => row.pod?.ref.uid !== wait.pod.uid);
-      const ownRow = members.find((row) => !peers.includes(row));
+  untilPeersAreReady(wait: EvictionWait, count: number): Promise<void> {
+    return this.#untilMembers(wait, (members) => {
+      const ownRow = members.find((row) => row.pod?.ref.uid === wait.pod.uid);
+      const peers = members.filter((row) => row !== ownRow);
       if (ownRow?.state !== 'ready' || peers.filter(isReady).length >= count) return undefined;
       return peers.find((row) => !isReady(row));
     });
   }
 
-  async untilSuccessorIsReady(wait: EvictionWait): Promise<void> {
+  untilSuccessorIsReady(wait: EvictionWait): Promise<void> {
     const { name, uid } = wait.pod;
-    await this.#untilMembers(wait, (members) =>
+    return this.#untilMembers(wait, (members) =>
       members.find((row) => row.name === name && (row.pod?.ref.uid === uid || !isReady(row))),
     );
   }
 
-  async untilGone(
-    { set, pod, signal, report }: EvictionWait<EvictionWait['set'] | undefined>,
-    node: string,
-  ): Promise<void> {
+  untilGone(wait: EvictionWait, node: string): Promise<void> {
+    const { name, uid = '' } = wait.pod;
     const query = { fieldSelector: `spec.nodeName=${node}` };
     const trim = (raw: unknown): string => (raw as RawObject).metadata?.uid ?? '';
     this.#watch({ path: apiPath('v1', 'pods', {}), query, trim }, (delta) => {
-      if (delta.type === 'replace') this.#podUids.set(node, new Set(delta.objects));
-      if (delta.type === 'remove') this.#podUids.get(node)?.delete(delta.uid);
+      if (delta.type === 'replace') this.#podUids = new Set(delta.objects);
+      if (delta.type === 'remove') this.#podUids?.delete(delta.uid);
     });
-    await this.#until(signal, () => {
-      if (this.#podUids.get(node)?.has(pod.uid ?? '') === false) return true;
-      const row = this.#membersOf(set).find((member) => member.pod?.ref.uid === pod.uid);
-      report(
-        row?.state === 'terminating'
-          ? waitingText(row)
-          : l10n.t('Waiting for {0}: {1}', pod.name, stateText('terminating')),
+    return this.#until(wait, () => {
+      if (this.#podUids?.has(uid) === false) return undefined;
+      const member = this.#membersOf(wait)?.find(
+        (row) => row.pod?.ref.uid === uid && row.state === 'terminating',
       );
-      return false;
+      return member ? { member } : { text: waitingText(name, stateText('terminating')) };
     });
   }
 
-  expectBudget(namespace: string): (signal: AbortSignal) => Promise<void> {
+  expectBudget(wait: EvictionWait): (rejection: string) => Promise<void> {
+    const { namespace = '', name, uid } = wait.pod;
     const openings = (): number => this.#openings.get(namespace) ?? 0;
     const before = openings();
-    return async (signal) => {
+    return (rejection) => {
       const path = apiPath('policy/v1', 'poddisruptionbudgets', { namespace });
       const trim = (raw: unknown): number =>
         (raw as Json<V1PodDisruptionBudget>).status?.disruptionsAllowed ?? 0;
@@ -90,43 +97,79 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
       });
       const { clock } = this.#session.client;
       const deadline = clock.now() + RETRY_MS;
-      await this.#until(signal, () => openings() > before || clock.now() >= deadline);
+      return this.#until(wait, () => {
+        if (openings() > before || clock.now() >= deadline) return undefined;
+        const member = this.#membersOf(wait)?.find((row) => row.pod?.ref.uid !== uid && !isReady(row));
+        return { member, text: member ? rejection : l10n.t('Waiting to evict {0}: {1}', name, rejection) };
+      });
     };
   }
 
-  /** Waits as long as `findAwaited` returns a member, and reports its cause. */
-  async #untilMembers(
-    { set, signal, report }: EvictionWait,
+  /** Waits as long as `findAwaited` returns a member. */
+  #untilMembers(
+    wait: EvictionWait,
     findAwaited: (members: readonly OrdinalRow[]) => OrdinalRow | undefined,
   ): Promise<void> {
-    const { sessions } = this.#services;
-    const { namespace = '' } = set;
-    // The window may show another context or namespace.
-    this.#once(`namespace ${namespace}`, () => sessions.keepAlive(this.#session, namespace));
-    await sessions.untilListed(this.#session, namespace, signal);
-    await this.#until(signal, () => {
-      const awaited = findAwaited(this.#membersOf(set));
-      if (awaited) report(waitingText(awaited));
-      return !awaited;
+    return this.#until(wait, () => {
+      const members = this.#membersOf(wait);
+      if (!members) return { text: waitingText(wait.pod.name, l10n.t('Loading…')) };
+      const member = findAwaited(members);
+      return member && { member };
     });
   }
 
-  #membersOf(ref: EvictionWait['set'] | undefined): readonly OrdinalRow[] {
-    const set = this.#session.store.set(ref?.uid ?? '');
+  /** Returns undefined until the members are listed. */
+  #membersOf({ set: ref }: EvictionWait): readonly OrdinalRow[] | undefined {
+    if (!ref) return [];
+    if (!this.#session.listed(MEMBER_RESOURCES, ref.namespace ?? '')) return undefined;
+    const set = this.#session.store.set(ref.uid ?? '');
     if (!set || set.meta.deleting !== undefined) return [];
-    return everyMemberRow(set, this.#services.rows.of(this.#session).sources).filter(
-      (row) => row.type === 'ordinal',
+    const { sources } = this.#services.rows.of(this.#session);
+    return everyMemberRow(set, sources).filter((row) => row.type === 'ordinal');
+  }
+
+  /** Waits as long as `findDelay` returns something, and reports it. */
+  async #until(wait: EvictionWait, findDelay: () => Delay | undefined): Promise<void> {
+    const session = this.#session;
+    const { namespace } = wait.set ?? {};
+    // The window may show another context or namespace.
+    if (namespace)
+      this.#once(`namespace ${namespace}`, () => this.#services.sessions.keepAlive(session, namespace));
+    this.#once('store', () => session.store.onDidChange(() => this.#changed.fire()));
+    this.#once('session', () => session.onDidChange(() => this.#changed.fire()));
+    this.#once('time', () => this.#startTicking());
+    const isOver = (): boolean => {
+      const delay = findDelay();
+      this.#investigate(wait, delay?.member);
+      if (delay) wait.report(this.#failureText(namespace) ?? delayText(delay));
+      return !delay;
+    };
+    await until(this.#changed.event, isOver, wait.signal);
+  }
+
+  /** A cause needs events and volumes, which are otherwise read only for the rows on the screen. */
+  #investigate(wait: EvictionWait, member: OrdinalRow | undefined): void {
+    if (member) this.#awaitedMembers.set(wait, member);
+    else if (!this.#awaitedMembers.delete(wait)) return;
+    const session = this.#session;
+    const context = { session, clock: session.client.clock, log: this.#services.log };
+    this.#investigations ??= this.#disposables.add(
+      new Investigations({ ...context, changed: () => this.#changed.fire() }),
     );
+    this.#investigations.followRows([...this.#awaitedMembers.values()]);
   }
 
-  async #until(signal: AbortSignal, check: () => boolean): Promise<void> {
-    const { store, client } = this.#session;
-    this.#once('store', () => store.onDidChange(() => this.#changed.fire()));
-    this.#once('time', () => this.#startTicking(client.clock));
-    await until(this.#changed.event, check, signal);
+  /** Without the watches, the last known cause may be long over. */
+  #failureText(namespace: string | undefined): string | undefined {
+    const [failure] = [
+      ...this.#watches.flatMap(({ state }) => (state.type === 'retrying' ? state.why : [])),
+      ...MEMBER_RESOURCES.flatMap((name) => (namespace && this.#session.failure(name, namespace)) || []),
+    ];
+    return failure && l10n.t("Waiting, because the pods can't be watched: {0}", failure.message);
   }
 
-  #startTicking(clock: Clock): Disposable {
+  #startTicking(): Disposable {
+    const { clock } = this.#session.client;
     const tick = (): void => {
       timer = clock.after(TICK_MS, tick);
       this.#changed.fire();
@@ -139,12 +182,13 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
     options: Pick<WatchOptions<T>, 'path' | 'query' | 'trim'>,
     apply: (delta: Delta<T>) => void,
   ): void {
-    this.#once(JSON.stringify([options.path, options.query]), () => {
+    this.#once(options.path, () => {
       const watch = new ResourceWatch({ ...options, client: this.#session.client, log: this.#services.log });
       watch.onDelta((delta) => {
         apply(delta);
         this.#changed.fire();
       });
+      this.#watches.push(watch);
       watch.start();
       return toDisposable(() => watch.stop());
     });
@@ -165,6 +209,12 @@ function isReady(row: OrdinalRow): boolean {
   return row.state === 'ready' && !isSettling(row);
 }
 
-function waitingText(row: OrdinalRow): string {
-  return l10n.t('Waiting for {0}: {1}', row.name, rowCause(row)?.summary ?? memberStateText(row));
+function waitingText(pod: string, cause: string): string {
+  return l10n.t('Waiting for {0}: {1}', pod, cause);
+}
+
+function delayText({ member, text = '' }: Delay): string {
+  if (!member) return text;
+  const start = waitingText(member.name, rowCause(member)?.summary ?? memberStateText(member));
+  return text === '' ? start : `${sentence(start)} ${text}`;
 }

@@ -1,18 +1,17 @@
 import type { V1Pod } from '@kubernetes/client-node';
 import { dryRun } from '../../kube/api/api.ts';
-import { isFromWebhook } from '../../kube/api/failedReads.ts';
 import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { permissionText } from '../../plans/dialog/planText.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import { type Draft, refused } from '../../plans/draft.worker.ts';
 import { isPod, type PodItem, stepObject, types } from '../../plans/model/item.ts';
-import { Model } from '../../plans/model/model.ts';
+import { isUnchecked, Model } from '../../plans/model/model.ts';
 import { predict } from '../../plans/preflight/predict.worker.ts';
 import { inParallel, type Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { deniedText } from '../../plans/preflight/trySteps.worker.ts';
 import { budgetsOf } from '../../plans/simulation/budgets.ts';
-import { evict, rejectionText } from '../../plans/steps/evictPod.worker.ts';
+import { evict, isFromBudget, rejectionText } from '../../plans/steps/evictPod.worker.ts';
 import { permissionOn } from '../../plans/steps/helpers/requests.worker.ts';
 import { trimNode } from '../../state/objects/trim.ts';
 import type { OperationOf } from '../operation.ts';
@@ -44,6 +43,8 @@ export async function planDrain(
     ),
     loadPods(snapshot, unscheduled),
   ]);
+  const unread = findUnreadLists(snapshot, podsOnNode);
+  if (unread.length > 0) return refused('forbidden', deniedText(unread.join(', ')));
   const errors = new Map<PodItem, ApiError | undefined>();
   await inParallel(pods, async (pod) => errors.set(pod, await tryEviction(snapshot, pod)));
   const denied = pods.filter((pod) => isDenial(errors.get(pod)));
@@ -90,12 +91,25 @@ async function loadPods(snapshot: Snapshot, pods: readonly V1Pod[]): Promise<rea
   const namespaces = new Set(pods.map(({ metadata }) => metadata?.namespace ?? ''));
   await inParallel([...namespaces], async (namespace) => {
     await snapshot.loadNamespace(namespace);
-    await snapshot.require(types.Pod, namespace);
+    for (const type of [types.Pod, types.StatefulSet]) await snapshot.require(type, namespace);
   });
   const loaded = pods.flatMap(({ metadata }) => snapshot.items.get(metadata?.uid ?? '') ?? []).filter(isPod);
   const model = new Model(snapshot);
   await snapshot.loadVolumes(loaded.flatMap((pod) => model.claimsOf(pod)));
   return loaded;
+}
+
+/** Without its StatefulSet, a pod would be evicted together with its peers. */
+function findUnreadLists(snapshot: Snapshot, pods: readonly V1Pod[]): readonly string[] {
+  const members = pods.filter(({ metadata }) =>
+    metadata?.ownerReferences?.some(({ kind }) => kind === 'StatefulSet'),
+  );
+  const namespaces = new Set(members.map(({ metadata }) => metadata?.namespace));
+  return [...namespaces]
+    .filter((namespace) => isUnchecked(snapshot, types.StatefulSet, namespace))
+    .map((namespace) =>
+      permissionText({ verb: 'list', group: 'apps', resource: types.StatefulSet.resource, namespace }),
+    );
 }
 
 /** Returns the error with which the server or a webhook rejects the dry run of an eviction. */
@@ -123,6 +137,5 @@ function describeRejection(
   error: ApiError | undefined,
 ): string | undefined {
   if (!error || isDenial(error) || error.code === 'conflict') return undefined;
-  const isFromBudget = /disruption ?budget/i.test(error.message) && !isFromWebhook(error);
-  return isFromBudget && budgetsOf(snapshot, pod).length > 0 ? undefined : rejectionText(error);
+  return isFromBudget(error) && budgetsOf(snapshot, pod).length > 0 ? undefined : rejectionText(error);
 }

@@ -8,8 +8,9 @@ export type DrainBlocker =
   /** `awaited` are the pods that have to be ready first. With `isDeadlock`, they wait for the node. */
   | { type: 'budget'; budget: string; awaited: Names; isDeadlock: boolean }
   | { type: 'budgets'; budgets: Names }
+  | { type: 'return' }
   | { type: 'rejection'; problem: string }
-  | { type: 'termination'; pod: string; isNodeDown: boolean };
+  | { type: 'termination'; isNodeDown: boolean };
 
 export const drainRiskTypes = {
   'drain-blocked': defineRisk<Objects & DrainBlocker>({
@@ -23,11 +24,11 @@ export const drainRiskTypes = {
   'drain-force': defineRisk<Objects>({
     meaning: 'A drain evicts pods without a controller, or whose DaemonSet is gone. kubectl needs `--force`',
     level: 'availability',
-    headline: ({ objects }) => l10n.t("{0} won't come back.", objectsText(objects, 3)),
+    headline: ({ objects: { length } }) =>
+      length === 1 ? l10n.t("A pod won't come back.") : l10n.t("{0} pods won't come back.", length),
     message: ({ objects }) =>
       l10n.t('No controller will re-create {0}.', objectsText(objects, Infinity, true)),
-    brief: ({ objects }) =>
-      objects.length === 1 ? l10n.t('It has no controller.') : l10n.t('They have no controller.'),
+    brief: ({ objects }) => l10n.t('No controller will re-create {0}.', objectsText(objects, 3, true)),
   }),
   'drain-empty-dir': defineRisk<Objects<{ volumes?: Names }>>({
     meaning: 'A drain evicts pods with `emptyDir` volumes. kubectl needs `--delete-emptydir-data`',
@@ -62,12 +63,17 @@ function blockerText(blocker: Objects & DrainBlocker): string {
         pods,
         namesText(blocker.budgets, 3),
       );
+    case 'return':
+      return l10n.t(
+        '{0} will return to the node, because no other one fits, and the cordon is tolerated.',
+        pods,
+      );
     case 'rejection':
       return l10n.t('The server rejects the eviction of {0}: {1}', pods, sentence(blocker.problem));
     case 'termination':
       return blocker.isNodeDown
         ? l10n.t("{0} can't end while the node isn't ready.", pods)
-        : l10n.t('A finalizer keeps {0} from ending.', blocker.pod);
+        : l10n.t('A finalizer keeps {0} from ending.', pods);
   }
 }
 

@@ -22,15 +22,13 @@ export function remainingRisks({ risks }: Plan): readonly DescribedRisk[] {
     risk.code === 'obstacle'
       ? risk.awaitsUncordon === true
       : ['no-ready-pod', 'majority', 'primary'].includes(risk.code);
-  // A drain doesn't go on by itself if that would cost more ready pods, except a set's only one.
-  const isRemote = ({ condition, level, code }: DescribedRisk): boolean =>
-    condition !== undefined && level !== 'data' && code !== 'no-ready-pod';
-  const shown = risks.filter((risk) => !isRemote(risk) && (risk.condition !== undefined || !isStated(risk)));
+  // Of a pod that stays, it doesn't matter where it could start.
+  const shown = risks.filter((risk) => (risk.condition ? risk.code !== 'obstacle' : !isStated(risk)));
   const emptyDirs = shown.flatMap((risk) => (risk.code === 'empty-dir' && !risk.condition ? risk : []));
   const [first, ...others] = emptyDirs;
   if (!first) return shown;
   const names = emptyDirs.map(({ name, volumes }) => `${name} (${namesText(volumes, 3)})`);
-  const brief = l10n.t('This affects {0}.', namesText(names, MAX_SETS));
+  const brief = l10n.t('Lost volumes: {0}.', namesText(names, MAX_SETS));
   return shown
     .filter((risk) => !others.includes(risk as typeof first))
     .map((risk) => (risk === first ? { ...first, brief } : risk));

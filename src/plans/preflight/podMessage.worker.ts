@@ -5,6 +5,7 @@ import {
   POD_METADATA,
   POD_SPEC,
   POD_STATUS,
+  PROBE,
 } from '../../state/store/protobufMessages.ts';
 
 // The fields of a listed pod that plans read. Field numbers: k8s.io/api/core/v1/generated.proto
@@ -48,9 +49,10 @@ const container: Message = {
     },
     'repeated',
   ],
-  11: ['readinessProbe', {}],
+  11: ['readinessProbe', PROBE],
   19: ['envFrom', { 1: ['prefix', 'string'], 2: ['configMapRef', reference] }, 'repeated'],
   21: ['volumeDevices', { 1: ['name', 'string'], 2: ['devicePath', 'string'] }, 'repeated'],
+  22: ['startupProbe', PROBE],
   24: ['restartPolicy', 'string'],
 };
 

@@ -1,5 +1,7 @@
+import type { Reason } from '../../state/causes/reason.ts';
 import type { Obstacle } from '../model/checks.ts';
 import type { PodItem } from '../model/item.ts';
+import type { Model } from '../model/model.ts';
 import { offsetIn } from '../model/sets.ts';
 import { failingPeer } from './failingPeers.ts';
 import type { Rollout } from './rollout.ts';
@@ -30,20 +32,10 @@ export function blockedPods(rollout: Rollout): ReadonlyMap<string, BlockedPod> {
     const [old, next] = [deleted.get(member), created.get(member)];
     // Waiting is normal, unless a pod is gone and its successor waits for a repair.
     const isBlocked = !next && (reason.type !== 'waitsForOrdinal' || (old && !mayStart.has(reason.pod)));
-    if (isBlocked) {
-      const awaited =
-        reason.type === 'waitsForOrdinal' && created.get(rollout.memberOf({ ...pod, name: reason.pod }));
-      const awaitsUncordon = awaited && model.obstacles.get(awaited)?.awaitsUncordon;
-      blocked.set(member, {
-        ...pod,
-        reason,
-        isLost: old !== undefined,
-        ...(awaitsUncordon && { awaitsUncordon }),
-      });
-    } else if (!old && !next) {
-      const obstacle = obstacleAfterWait(rollout, pod);
-      if (obstacle) blocked.set(member, { ...pod, ...obstacle, isLost: false });
-    }
+    const obstacle = isBlocked
+      ? waitObstacle(model, reason, created)
+      : !next && obstacleAfterWait(rollout, pod);
+    if (obstacle) blocked.set(member, { ...pod, ...obstacle, isLost: old !== undefined });
   }
   for (const [member, pod] of created) {
     const obstacle = model.obstacles.get(pod);
@@ -58,6 +50,15 @@ export function blockedPods(rollout: Rollout): ReadonlyMap<string, BlockedPod> {
     if (blockedPod) blocked.set(member, blockedPod);
   }
   return blocked;
+}
+
+/** A pod waits for a drained node if the lower ordinal that it waits for does. */
+function waitObstacle(model: Model, reason: Reason, created: ReadonlyMap<string, PodItem>): Obstacle {
+  const isAwaited = (pod: PodItem): boolean => reason.type === 'waitsForOrdinal' && pod.name === reason.pod;
+  const awaited = model.drainedNode !== undefined && [...created.values()].find(isAwaited);
+  return awaited && model.obstacles.get(awaited)?.awaitsUncordon
+    ? { reason, awaitsUncordon: true }
+    : { reason };
 }
 
 /** Returns why no node would take a pod that a scale-up adds, even if it didn't have to wait for its turn. */

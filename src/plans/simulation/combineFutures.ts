@@ -50,6 +50,8 @@ export function combineEffects({ expected, healed }: Outcome): readonly Effect[]
 function withSuccessor(fact: Effect, end: Effect, delayed: (effect: Effect) => Effect): Effect {
   const { revision, changes, obstacle = fact.obstacle } = end;
   if (fact.obstacle?.code === 'waiting') return { ...fact, revision, changes, obstacle };
+  // The successor is rejected now, but may fit when a pod that can't end yet has left its quota.
+  if (fact.obstacle && fact.revision === undefined && end.action === 'recreate') return { ...fact, revision };
   // The pod can't terminate yet, or its node has failed.
   const isUnfinished = fact.action === 'delete' && !fact.obstacle && (end.action !== 'delete' || obstacle);
   return isUnfinished ? delayed(end) : fact;

@@ -29,7 +29,9 @@ export function findNode(model: Model, set: SetItem, pod: Candidate): string | O
   const nodes: Node[] = [];
   for (const node of candidateNodes(model, pod)) {
     if (isUsableNode(placement, volumes, node) && !isTaken(node)) return node.meta.name;
-    nodes.push(node);
+    // If several nodes are cordoned, the first one gets the blame.
+    if (node.meta.name === model.drainedNode) nodes.unshift(node);
+    else nodes.push(node);
   }
   model.ask({ type: 'nodes' });
   if (!model.state.hasAllNodes || nodes.length === 0) return undefined;
@@ -40,14 +42,12 @@ export function findNode(model: Model, set: SetItem, pod: Candidate): string | O
   return { reason: usable.obstacle, lacksNode: true, ...(isDrained && { awaitsUncordon: true }) };
 }
 
-/** Starts with the drained node, so that it is the one to blame if several are cordoned. */
+/** Ends with the drained node, which takes only a pod that tolerates the cordon. */
 function* candidateNodes({ state: { nodes }, drainedNode }: Model, pod: Candidate): Iterable<Node> {
-  const first = [drainedNode, pod.node];
-  for (const name of new Set(first)) {
-    const node = nodes.get(name ?? '');
-    if (node) yield name === drainedNode ? { ...node, unschedulable: true } : node;
-  }
-  for (const [name, node] of nodes) if (node && !first.includes(name)) yield node;
+  const [preferred, drained] = [nodes.get(pod.node ?? ''), nodes.get(drainedNode ?? '')];
+  if (preferred && preferred !== drained) yield preferred;
+  for (const node of nodes.values()) if (node && node !== preferred && node !== drained) yield node;
+  if (drained) yield { ...drained, unschedulable: true };
 }
 
 function siblingNodes(model: Model, set: SetItem, { name }: Candidate): readonly Node[] {

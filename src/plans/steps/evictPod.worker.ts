@@ -1,16 +1,25 @@
 import * as l10n from '@vscode/l10n';
-import { hasCode } from '../../base/errors.ts';
-import { poll } from '../../base/waiting.ts';
-import type { Api } from '../../kube/api/api.ts';
+import { hasCode, type UserError } from '../../base/errors.ts';
+import { delay } from '../../base/waiting.ts';
+import { type Api, dryRun } from '../../kube/api/api.ts';
+import { isFromWebhook } from '../../kube/api/failedReads.ts';
 import { getObject, readPod, typedClients } from '../../kube/api/typedClients.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { objectLabel } from '../model/changeText.ts';
+import { conflictError } from '../model/errors.ts';
 import type { AnySet, PodItem } from '../model/item.ts';
 import type { StepObject } from '../model/refs.ts';
 import { isAvailable } from '../model/sets.ts';
 import { blockingBudgets } from '../simulation/budgets.ts';
 import { listReadyPods, pathOf, permissionOn } from './helpers/requests.worker.ts';
-import type { BaseStep, Simulation, StepHandler, StepRunner } from './stepHandler.ts';
+import type {
+  BaseStep,
+  EvictionWait,
+  EvictionWatches,
+  Simulation,
+  StepHandler,
+  StepRunner,
+} from './stepHandler.ts';
 
 /** Evicts a pod from a cordoned node, and waits until it is gone. Tries again while the server defers it. */
 export interface EvictPodStep extends BaseStep {
@@ -26,6 +35,8 @@ export interface EvictPodStep extends BaseStep {
   /** The eviction waits until this number of the set's other pods is ready, so that the prediction holds. */
   readonly readyPeers?: number;
   readonly awaitsSuccessor?: boolean;
+  /** True if the plan expects the pod to stay. If it can go after all, too few peers stop the step. */
+  readonly isHeld?: boolean;
 }
 
 /** The pause (ms) before the server is asked again, if it disagrees with the watches. */
@@ -47,31 +58,73 @@ export const evictPodHandler: StepHandler<EvictPodStep> = {
   canDeleteData: ({ hasClaims }) => hasClaims && 'indirectly',
   simulate,
   async untilTurn(step, runner, report) {
-    const { set, object, readyPeers = 0 } = step;
-    if (!set || readyPeers === 0) return;
-    const { client, signal, watches } = runner;
-    // The watches can hold the step back, but only the server can let it begin: they may be stale.
-    const hasTurn = async (): Promise<boolean> => {
-      await watches.untilPeersAreReady({ set, pod: object, signal, report }, readyPeers);
-      return hasReadyPeers(runner, set, step);
-    };
-    await poll(hasTurn, { clock: client.clock, interval: STALE_WATCH_MS, signal });
+    const wait = { set: step.set, pod: step.object, signal: runner.signal, report };
+    if (step.isHeld) await untilBudgetAllows(runner, wait);
+    else if (step.readyPeers) await runner.watches.untilPeersAreReady(wait, step.readyPeers);
   },
-  async run({ object: pod, node, set, awaitsSuccessor }, { client, signal, watches }, report) {
-    const untilBudgetOpens = watches.expectBudget(pod.namespace ?? '');
-    try {
-      await evict(client, pod, signal);
-    } catch (error) {
-      if (!isDeferral(error)) throw error;
-      report(l10n.t('Waiting to evict {0}: {1}', pod.name, rejectionText(error)));
-      await untilBudgetOpens(signal);
-      return 'lostTurn';
-    }
-    await watches.untilGone({ set, pod, signal, report }, node);
-    if (set && awaitsSuccessor) await watches.untilSuccessorIsReady({ set, pod, signal, report });
-    return undefined;
-  },
+  run,
 };
+
+async function run(
+  step: EvictPodStep,
+  runner: StepRunner,
+  report: EvictionWait['report'],
+): Promise<'lostTurn' | undefined> {
+  const { client, signal, watches } = runner;
+  const wait = { set: step.set, pod: step.object, signal, report };
+  // The watches can hold the step back, but only the server can let it begin: they may be stale.
+  if (!(await hasReadyPeers(runner, step))) {
+    if (step.isHeld) throw unconfirmedError(step);
+    await delay(client.clock, STALE_WATCH_MS, signal);
+    return 'lostTurn';
+  }
+  if (await waitIfDeferred(client, watches, wait, isDeferral)) {
+    await untilBudgetAllows(runner, wait);
+    return 'lostTurn';
+  }
+  await watches.untilGone(wait, step.node);
+  if (step.awaitsSuccessor) await watches.untilSuccessorIsReady(wait);
+  return undefined;
+}
+
+/** Tries an eviction. If the server defers it, waits for a reason to try again, and returns true. */
+async function waitIfDeferred(
+  client: Api,
+  watches: EvictionWatches,
+  wait: EvictionWait,
+  isRetried: (error: unknown) => error is ApiError,
+): Promise<boolean> {
+  const untilBudgetOpens = watches.expectBudget(wait);
+  try {
+    await evict(client, wait.pod, wait.signal);
+    return false;
+  } catch (error) {
+    if (!isRetried(error)) throw error;
+    await untilBudgetOpens(rejectionText(error));
+    return true;
+  }
+}
+
+/** Sends dry runs, which need no new prediction. Only a real eviction makes a webhook prepare for it. */
+async function untilBudgetAllows({ client, watches }: StepRunner, wait: EvictionWait): Promise<void> {
+  const isBudgetClosed = (error: unknown): error is ApiError => isDeferral(error) && isFromBudget(error);
+  try {
+    while (await waitIfDeferred(dryRun(client), watches, wait, isBudgetClosed));
+  } catch (error) {
+    // The real eviction will meet any other rejection, too.
+    if (!(error instanceof ApiError)) throw error;
+  }
+}
+
+function unconfirmedError({ object }: EvictPodStep): UserError {
+  return conflictError(
+    l10n.t(
+      "Stopped, because {0} can be evicted now, but other pods of its StatefulSet aren't ready.",
+      object.name,
+    ),
+    l10n.t('Run the command again to see what it will do now.'),
+  );
+}
 
 function simulate(step: EvictPodStep, simulation: Simulation): void {
   const { model } = simulation;
@@ -82,7 +135,7 @@ function simulate(step: EvictPodStep, simulation: Simulation): void {
   if (!pod) return;
   const set = step.set && model.activate(step.set);
   const isAllowed = (): boolean => step.rejection === undefined && blockingBudgets(model, pod).length === 0;
-  // An operator may relax its budget. The step then still waits for all other pods of the set.
+  // An operator may relax its budget. The step then still needs all other pods of the set.
   const isRelaxed = (): boolean =>
     model.healed !== 'nothing' && (!set || model.podsOf(set).every((one) => one === pod || isAvailable(one)));
   if (!isAllowed()) {
@@ -94,9 +147,9 @@ function simulate(step: EvictPodStep, simulation: Simulation): void {
 
 async function hasReadyPeers(
   { client, signal }: StepRunner,
-  set: StepObject,
-  { object, readyPeers = 0 }: EvictPodStep,
+  { set, object, readyPeers = 0 }: EvictPodStep,
 ): Promise<boolean> {
+  if (!set || readyPeers === 0) return true;
   const live = await getObject<AnySet>(client, pathOf(set), signal);
   if (!live) return true;
   const ready = await listReadyPods(client, live, signal);
@@ -134,6 +187,10 @@ function isInClosingNamespace(error: unknown): boolean {
 /** Returns whether the server may accept a rejected eviction later. */
 function isDeferral(error: unknown): error is ApiError {
   return error instanceof ApiError && (error.status === 429 || error.code === 'conflict');
+}
+
+export function isFromBudget(error: ApiError): boolean {
+  return /disruption ?budget/i.test(error.message) && !isFromWebhook(error);
 }
 
 export function rejectionText({ body, message }: ApiError): string {

@@ -87,8 +87,8 @@ export interface StepRunner {
 }
 
 /** A wait that concerns an evicted pod. `report` shows which pod it is waiting for, and why. */
-export interface EvictionWait<Set = StepObject> {
-  readonly set: Set;
+export interface EvictionWait {
+  readonly set: StepObject | undefined;
   readonly pod: StepObject;
   readonly signal: AbortSignal;
   readonly report: (message: string) => void;
@@ -98,9 +98,9 @@ export interface EvictionWait<Set = StepObject> {
 export interface EvictionWatches {
   /** Ends early if the pod itself isn't ready. */
   untilPeersAreReady(wait: EvictionWait, count: number): Promise<void>;
-  /** Returns a function that waits until a budget of the namespace may allow more than it does now. */
-  expectBudget(namespace: string): (signal: AbortSignal) => Promise<void>;
-  untilGone(wait: EvictionWait<StepObject | undefined>, node: string): Promise<void>;
+  /** Returns a function that waits until a budget may allow more than it does now. */
+  expectBudget(wait: EvictionWait): (rejection: string) => Promise<void>;
+  untilGone(wait: EvictionWait, node: string): Promise<void>;
   /** Ends early if the set no longer needs that pod. */
   untilSuccessorIsReady(wait: EvictionWait): Promise<void>;
 }

@@ -143,7 +143,7 @@ function wasReadyInThisRun(pod: Pod, { startedAt = Infinity }: ContainerFacts): 
 }
 
 /** Returns whether a pod runs, and has neither restarted nor been ready since its init containers ended. */
-export function isFirstStart(pod: Pod): boolean {
+function isFirstStart(pod: Pod): boolean {
   const isFirstRun = (container: ContainerFacts) =>
     (container.init && !container.sidecar) ||
     (container.restarts === 0 && !wasReadyInThisRun(pod, container));
@@ -151,7 +151,7 @@ export function isFirstStart(pod: Pod): boolean {
 }
 
 /** Returns when the first start began (ms since 1970), or undefined if the pod isn't in it. */
-function firstStartTime(pod: Pod): number | undefined {
+export function firstStartTime(pod: Pod): number | undefined {
   const starts = pod.containers.flatMap(({ startedAt }) => startedAt ?? []);
   return starts.length > 0 && isFirstStart(pod) ? Math.max(...starts) : undefined;
 }

@@ -19,8 +19,8 @@ const CORDON = { key: 'node.kubernetes.io/unschedulable', value: '', effect: 'No
 
 /**
  * Returns the nodes that a pod may use: those that reach its volumes, that it selects, and whose taints it
- * tolerates. If there are none, returns the first of these steps that leaves no node. Ignores resources, ports
- * and the affinity to other workloads. The pod doesn't have to exist.
+ * tolerates. If there are none, returns the first of these steps that leaves no node. Ignores resources,
+ * ports and the affinity to other workloads. The pod doesn't have to exist.
  * @param placement the result of `placementSpec` for the pod's spec
  * @param nodes all nodes of the cluster; must not be empty
  * @param message the scheduler's message for the evidence, or '' if there is none

@@ -57,7 +57,7 @@ const containerStatus: Message = {
 
 const probeHandler: Message = { 1: ['', { 1: ['exec', { 1: ['command', 'string', 'repeated'] }] }] };
 
-const probe: Message = {
+export const PROBE: Message = {
   ...probeHandler,
   2: ['initialDelaySeconds', 'number'],
   4: ['periodSeconds', 'number'],
@@ -77,8 +77,8 @@ const container: Message = {
   7: ['env', { 1: ['name', 'string'], 2: ['value', 'string'] }, 'repeated'],
   8: ['resources', { 1: ['limits', 'quantities'], 2: ['requests', 'quantities'] }],
   10: ['livenessProbe', probeHandler],
-  11: ['readinessProbe', probe],
-  22: ['startupProbe', probe],
+  11: ['readinessProbe', PROBE],
+  22: ['startupProbe', PROBE],
   24: ['restartPolicy', 'string'],
 };
 

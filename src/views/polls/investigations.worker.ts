@@ -97,9 +97,16 @@ export class Investigations extends DisposableStore implements RowPoll {
   }
 
   follow(screen: Screen): void {
-    const suspects = this.#suspectsOn(screen).toSorted(
-      (a, b) => Number(!a.isUrgent) - Number(!b.isUrgent) || a.delay - b.delay,
-    );
+    this.#investigate(this.#suspectsOn(screen));
+  }
+
+  /** Like {@link follow}, for rows whose cause is shown elsewhere. */
+  followRows(rows: readonly Row[]): void {
+    this.#investigate(rows.flatMap(findSuspects));
+  }
+
+  #investigate(all: readonly Suspect[]): void {
+    const suspects = all.toSorted((a, b) => Number(!a.isUrgent) - Number(!b.isUrgent) || a.delay - b.delay);
     const targets = new Map<string, SuspectTarget>();
     for (const suspect of suspects) {
       if (targets.size === MAX_PODS) break;

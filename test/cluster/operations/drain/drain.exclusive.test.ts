@@ -116,7 +116,7 @@ for (const hasBudget of [true, false]) {
   });
 }
 
-test("a drain that can't finish evicts one pod, says why it waits, and keeps its word if the budget goes", async (t) => {
+test("a drain that can't finish evicts one pod, says why it waits, and stops if the budget goes", async (t) => {
   const members = [0, 1, 2].map(() => ({ node: 0, isTied: true }));
   const { pool, worker, operation, ask, untilProgress } = await setUp(t, [{ name: 'q', members }], (one) =>
     one.addBudget('q', ['q'], { maxUnavailable: 1 }),
@@ -136,19 +136,17 @@ test("a drain that can't finish evicts one pod, says why it waits, and keeps its
     [operation.node, 'q-2'],
   );
 
-  const source = new CancellationTokenSource();
-  const run = runPlan(worker, operation, await planOf(worker, operation), source.token);
-  await untilProgress(/^Waiting for q-2: Node .* is cordoned$/);
+  const run = perform(worker, operation);
+  await untilProgress(/^Waiting for q-2: Node .* is cordoned\. The disruption budget q needs 2 healthy pods/);
   await cluster.delete('pdb', 'q', pool.namespace);
+  await assert.rejects(run, /^UserError: Stopped, because q-1 can be evicted now/);
   assert.match((await ask(previewDrain)).lines[0] ?? '', /No pod of q will be ready/);
-  source.cancel();
-  await assert.rejects(run, { code: 'cancelled' });
   assert.deepEqual(pool.podsOn(0), ['q-0', 'q-1']);
 });
 
 test('with one pod per node, the pod waits for its node, and the advice is to uncordon it', async (t) => {
   const members = [{ node: 0 }, { node: 1 }, { node: 2 }];
-  const { pool, worker, operation, ask } = await setUp(t, [
+  const { worker, operation, ask } = await setUp(t, [
     { name: 'db', members, isOnePerNode: true, isParallel: true },
   ]);
   assert.deepEqual((await planOf(worker, operation)).kubectl.at(-1), [
@@ -281,7 +279,7 @@ test('a crowded node has a short dialog, with each fact once', async (t) => {
   assert.deepEqual((await ask(drainNode)).lines, [
     'Drain node n1? Files in emptyDir volumes will be lost.',
     'The drain will finish, but mysql-0, pg-0, redis-0, search-0 will wait for the node.',
-    'This affects uploads (files).',
+    'Lost volumes: uploads (files).',
     'This cordons the node, and evicts 8 pods. Pods that stay ready: 0 of 1 in mysql, 0 of 1 in pg, 0 of 1 in redis, 0 of 1 in search, 2 of 3 in zk.',
   ]);
 });

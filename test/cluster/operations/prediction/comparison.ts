@@ -20,9 +20,9 @@ function nodeOf({ spec }: Live): string | undefined {
   return terms?.[0]?.matchFields?.[0]?.values?.[0];
 }
 
-/** A pod that waits for one with a lasting obstacle never gets a revision. */
+/** A pod gets no revision if it waits for one with a lasting obstacle, or if its quota stays full. */
 function returnsAfterRepair({ obstacle, revision }: DescribedEffect): boolean {
-  return obstacle?.code === 'waiting' && revision !== undefined;
+  return ['waiting', 'quota-exceeded'].includes(obstacle?.code ?? '') && revision !== undefined;
 }
 
 /** Returns whether a plan names an obstacle that stays when the broken pods and nodes are repaired. */

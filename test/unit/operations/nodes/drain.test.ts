@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { delay } from '../../../../src/base/waiting.ts';
 import { changes } from '../../../../src/kube/api/api.ts';
-import { findHeadline } from '../../../../src/plans/dialog/dialogText.ts';
+import { dialogText, findHeadline } from '../../../../src/plans/dialog/dialogText.ts';
+import { findRefusal } from '../../../../src/plans/dialog/planText.ts';
 import { fakeWatches } from '../../../support/fakeWatches.ts';
 import {
   apiError,
@@ -155,20 +156,6 @@ test('an eviction waits until the server has the predicted number of ready pods,
   assert.deepEqual([turns, api.writes.at(-1)], [4, 'DELETE db-0']);
 });
 
-test('a pod that its budget holds is evicted only while all others are ready, if the budget goes', async () => {
-  const api = twoNodes();
-  addBudget(api, { maxUnavailable: 1 });
-  for (const pod of ['db-0', 'db-1']) tie(api, pod);
-  const { steps } = await api.plan(drain);
-  const waits = steps.flatMap((step) =>
-    step.type === 'evictPod' ? [[step.readyPeers, step.awaitsSuccessor]] : [],
-  );
-  assert.deepEqual(waits, [
-    [1, false],
-    [1, false],
-  ]);
-});
-
 test('Drain stops before a later eviction that would now take a claim with it', async () => {
   const api = twoNodes();
   for (const pod of ['db-0', 'db-1']) tie(api, pod);
@@ -210,4 +197,32 @@ test('a new pod on the node needs another confirmation only if its eviction has 
   assert.deepEqual((await api.plan(drain)).findNews(confirmed), []);
   api.put('Pod', 'bare', { spec: { nodeName: 'n1' } }, readiness(true));
   assert.match((await api.plan(drain)).findNews(confirmed).join(), /shop\/bare/);
+});
+
+test("Drain is refused if StatefulSets can't be listed, because their pods would go at once", async () => {
+  const api = twoNodes();
+  api.failLists('StatefulSet', 403);
+  assert.match(findRefusal(await api.plan(drain))?.message ?? '', /permission to list statefulsets/);
+});
+
+test("a drain can't finish if a pod tolerates the cordon, and has no other node", async () => {
+  const api = apiWithSet({ template: { spec: { tolerations: [{ operator: 'Exists' }] } } });
+  assert.match(dialogText(await api.plan(drain))[0] ?? '', /^db-0, db-1 will return to the node/);
+  api.put('Node', 'n2', { status: { conditions: [{ type: 'Ready', status: 'True' }] } });
+  assert.equal(dialogText(await api.plan(drain))[0], 'The drain will finish.');
+});
+
+test('the dialog names the price of a pod that is evicted only if its budget is relaxed', async () => {
+  const api = twoNodes();
+  addBudget(api, { maxUnavailable: 0 });
+  api.put('Pod', 'db-1', { metadata: { labels: { 'spilo-role': 'master' } } });
+  assert.match(dialogText(await api.plan(drain)).join(), /If the change goes on: The primary is affected/);
+});
+
+test('Drain stops if a held pod can go after all, while its peer is down', async () => {
+  const api = twoNodes();
+  addBudget(api, { maxUnavailable: 1 });
+  for (const pod of ['db-0', 'db-1']) tie(api, pod);
+  assert.match(await api.run(await api.plan(drain)), /^Stopped, because db-0 can be evicted now/);
+  assert.deepEqual(api.writes, ['PATCH n1', 'DELETE db-1']);
 });

@@ -233,3 +233,24 @@ test('the conditional part of a risk names only the nodes of its own pods', () =
     ['n2', 'n0, n1'],
   );
 });
+
+test('a pod that a full quota rejects may return when a finalizer has let another pod go', () => {
+  const [set, ...others] = statefulSet({ spec: { podManagementPolicy: 'Parallel' } });
+  const items = others.map((one) =>
+    one.name === 'db-2' ? { ...one, finalizers: ['example.com/hold'] } : one,
+  );
+  const quota = item(
+    'Quota',
+    'limit',
+    {},
+    { spec: { hard: { 'count/pods': '2' } }, status: { used: { 'count/pods': '3' } } },
+  );
+  const steps = ['db-0', 'db-2'].map(
+    (name) => ({ type: 'deletePod', object: stepObject(item('Pod', name)) }) as const,
+  );
+  const effect = predicted([set, ...items, quota], () => steps).effects.find(({ name }) => name === 'db-0');
+  assert.deepEqual(
+    [effect?.action, effect?.obstacle?.code, effect?.revision],
+    ['delete', 'quota-exceeded', 'old'],
+  );
+});

@@ -64,7 +64,7 @@ export interface Question {
   onPlan?(plan: Plan): Question | undefined | Promise<Question | undefined>;
   /** Called after *Show Plan*, and after the confirmation. Throws to prevent the run. */
   beforeRun?(): void;
-  readonly progressTitle?: string;
+  progressTitle?(context: string): string;
   onProgress?(progress: Progress): void;
   /** Offers *Try Again* if only some steps fail. */
   readonly canRetry?: boolean;
@@ -393,7 +393,7 @@ async function requestRun(
     confirmed: { terms, sparedPods: plan.sparedPods },
     id,
   };
-  const title = question.progressTitle ?? vscode.l10n.t('Changing {0}', cluster.label);
+  const title = question.progressTitle?.(cluster.label) ?? vscode.l10n.t('Changing {0}', cluster.label);
   if (!plan.steps.some(({ isSlow }) => isSlow))
     return withStatus(title, () => worker.request(planRequests.run, request));
   return withProgress(title, async (report, token) => {

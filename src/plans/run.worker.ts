@@ -91,7 +91,8 @@ async function runInOrder(
       (_forecast, { resource }) => resource !== types.Volume.resource && !wasUnread(plan, resource),
     );
     assertNoMoreLoss(forecast, plan);
-    if (step.type === 'replacePod') assertComesBack(step.object, forecast, plan);
+    const needsSuccessor = step.type === 'replacePod' || (step.type === 'evictPod' && step.awaitsSuccessor);
+    if (needsSuccessor) assertComesBack(step.object, forecast, plan);
     if (!isDirect) predictionTime = clock.now();
   };
 

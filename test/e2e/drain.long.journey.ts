@@ -50,7 +50,7 @@ journey(
       'a successor',
       () => pool.podsOn(0).join() === 'queue-0' && pool.view.named('Pod', 'queue-1')?.spec?.nodeName,
     );
-    t.diagnostic(await window.toast(/Draining rack-1: Waiting for queue-1: /));
+    t.diagnostic(await window.toast(/Draining rack-1 in \S+: Waiting for queue-1: /));
     await window.milestone('progress');
     await window.reload();
     await window.until('rack-1', /cordoned/i, 60_000, 'Nodes');

@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { hasCode } from '../../base/errors.ts';
 import { notify } from '../../host/notify.ts';
 import { objectsText } from '../../plans/model/changeText.ts';
 import { nameKey } from '../../plans/model/item.ts';
@@ -17,11 +18,18 @@ export async function drainNode(deps: ConfirmDeps, arg?: unknown): Promise<void>
     action: vscode.l10n.t('Drain'),
     losingAction: vscode.l10n.t('Drain, Delete Data'),
     name,
-    progressTitle: vscode.l10n.t('Draining {0}', name),
+    progressTitle: (context) => vscode.l10n.t('Draining {0} in {1}', name, context),
+    canRetry: true,
   });
-  // A pod can have arrived before the cordon, or tolerate it.
-  const { plan } = await requestPlan(deps, node, { type: 'drain', node: name, onlyPreviews: true });
-  reportResult(name, confirmed, plan);
+  try {
+    // A pod can have arrived before the cordon, or tolerate it.
+    const { plan } = await requestPlan(deps, node, { type: 'drain', node: name, onlyPreviews: true });
+    reportResult(name, confirmed, plan);
+  } catch (error) {
+    // An autoscaler removes a node as soon as it is empty.
+    if (!hasCode(error, 'not-found')) throw error;
+    void notify('information', vscode.l10n.t('Node {0} was drained, and no longer exists.', name));
+  }
 }
 
 function reportResult(node: string, confirmed: Plan, current: Plan): void {

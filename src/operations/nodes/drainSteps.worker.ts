@@ -81,8 +81,8 @@ function rankOf(start: Model, pod: PodItem): number {
 export function withWaits(step: EvictPodStep, start: Model, expected: Model): EvictPodStep {
   const pod = start.find(step.object) as PodItem;
   const set = statefulSetOf(start, pod);
-  if (!set) return step;
   const isHeld = !expected.deleted().some(({ uid }) => uid === pod.uid);
+  if (!set) return { ...step, isHeld };
   if (isHeld) {
     // If its budget is relaxed later, the user has confirmed no price for it.
     const isReady = start.wasServing(pod);

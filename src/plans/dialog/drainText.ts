@@ -21,7 +21,7 @@ export function remainingRisks({ risks }: Plan): readonly DescribedRisk[] {
   const isStated = (risk: DescribedRisk): boolean =>
     risk.code === 'obstacle'
       ? risk.awaitsUncordon === true
-      : ['no-ready-pod', 'majority', 'primary'].includes(risk.code);
+      : ['no-ready-pod', 'majority', 'primary', 'finalizer'].includes(risk.code);
   // Of a pod that stays, it doesn't matter where it could start.
   const shown = risks.filter((risk) => (risk.condition ? risk.code !== 'obstacle' : !isStated(risk)));
   const emptyDirs = shown.flatMap((risk) => (risk.code === 'empty-dir' && !risk.condition ? risk : []));

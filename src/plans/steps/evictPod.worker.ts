@@ -1,9 +1,12 @@
+import type { V1Node } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { hasCode, type UserError } from '../../base/errors.ts';
 import { delay } from '../../base/waiting.ts';
 import { type Api, dryRun } from '../../kube/api/api.ts';
 import { isFromWebhook } from '../../kube/api/failedReads.ts';
+import { apiPath } from '../../kube/api/paths.ts';
 import { getObject, readPod, typedClients } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { conflictError } from '../model/errors.ts';
@@ -11,15 +14,8 @@ import type { AnySet, PodItem } from '../model/item.ts';
 import type { StepObject } from '../model/refs.ts';
 import { isAvailable } from '../model/sets.ts';
 import { blockingBudgets } from '../simulation/budgets.ts';
-import { listReadyPods, pathOf, permissionOn } from './helpers/requests.worker.ts';
-import type {
-  BaseStep,
-  EvictionWait,
-  EvictionWatches,
-  Simulation,
-  StepHandler,
-  StepRunner,
-} from './stepHandler.ts';
+import { listReadyPods, permissionOn, readSame } from './helpers/requests.worker.ts';
+import type { BaseStep, EvictionWait, Simulation, StepHandler, StepRunner } from './stepHandler.ts';
 
 /** Evicts a pod from a cordoned node, and waits until it is gone. Tries again while the server defers it. */
 export interface EvictPodStep extends BaseStep {
@@ -55,7 +51,8 @@ export const evictPodHandler: StepHandler<EvictPodStep> = {
   permissions: ({ object }) => [permissionOn(object, 'create', 'eviction')],
   // One `kubectl drain` covers all pods.
   kubectl: () => [],
-  canDeleteData: ({ hasClaims }) => hasClaims && 'indirectly',
+  // The same check finds out whether the successor would still start.
+  canDeleteData: ({ hasClaims, awaitsSuccessor }) => (hasClaims || awaitsSuccessor === true) && 'indirectly',
   simulate,
   async untilTurn(step, runner, report) {
     const wait = { set: step.set, pod: step.object, signal: runner.signal, report };
@@ -72,13 +69,19 @@ async function run(
 ): Promise<'lostTurn' | undefined> {
   const { client, signal, watches } = runner;
   const wait = { set: step.set, pod: step.object, signal, report };
-  // The watches can hold the step back, but only the server can let it begin: they may be stale.
-  if (!(await hasReadyPeers(runner, step))) {
-    if (step.isHeld) throw unconfirmedError(step);
+  const untilBudgetOpens = watches.expectBudget(wait);
+  // Another drain must not count this pod as ready between the check and the eviction.
+  const attempt = await oneAtATime(step.set?.uid ?? step.object.uid, async () => {
+    // The watches can hold the step back, but only the server can let it begin: they may be stale.
+    if (!(await hasTurn(runner, step))) return 'early';
+    return findDeferral(evict(client, step.object, signal));
+  });
+  if (attempt === 'early') {
     await delay(client.clock, STALE_WATCH_MS, signal);
     return 'lostTurn';
   }
-  if (await waitIfDeferred(client, watches, wait, isDeferral)) {
+  if (attempt) {
+    await untilBudgetOpens(rejectionText(attempt));
     await untilBudgetAllows(runner, wait);
     return 'lostTurn';
   }
@@ -87,43 +90,71 @@ async function run(
   return undefined;
 }
 
-/** Tries an eviction. If the server defers it, waits for a reason to try again, and returns true. */
-async function waitIfDeferred(
-  client: Api,
-  watches: EvictionWatches,
-  wait: EvictionWait,
-  isRetried: (error: unknown) => error is ApiError,
-): Promise<boolean> {
-  const untilBudgetOpens = watches.expectBudget(wait);
+/** The latest work for each key, while it runs. */
+const runningWork = new Map<string | undefined, Promise<unknown>>();
+
+async function oneAtATime<T>(key: string | undefined, work: () => Promise<T>): Promise<T> {
+  const result = Promise.allSettled([runningWork.get(key)]).then(work);
+  runningWork.set(key, result);
   try {
-    await evict(client, wait.pod, wait.signal);
-    return false;
+    return await result;
+  } finally {
+    if (runningWork.get(key) === result) runningWork.delete(key);
+  }
+}
+
+/** Returns the error of an eviction that the server may accept later. Rethrows any other. */
+async function findDeferral(eviction: Promise<void>): Promise<ApiError | undefined> {
+  try {
+    await eviction;
+    return undefined;
   } catch (error) {
-    if (!isRetried(error)) throw error;
-    await untilBudgetOpens(rejectionText(error));
-    return true;
+    if (isDeferral(error)) return error;
+    throw error;
   }
 }
 
 /** Sends dry runs, which need no new prediction. Only a real eviction makes a webhook prepare for it. */
-async function untilBudgetAllows({ client, watches }: StepRunner, wait: EvictionWait): Promise<void> {
-  const isBudgetClosed = (error: unknown): error is ApiError => isDeferral(error) && isFromBudget(error);
-  try {
-    while (await waitIfDeferred(dryRun(client), watches, wait, isBudgetClosed));
-  } catch (error) {
-    // The real eviction will meet any other rejection, too.
-    if (!(error instanceof ApiError)) throw error;
+async function untilBudgetAllows({ client, watches, signal }: StepRunner, wait: EvictionWait): Promise<void> {
+  for (;;) {
+    const untilBudgetOpens = watches.expectBudget(wait);
+    const [result] = await Promise.allSettled([evict(dryRun(client), wait.pod, signal)]);
+    const error: unknown = result.status === 'rejected' && result.reason;
+    // The real eviction will meet any other error, too.
+    if (!isDeferral(error) || !isFromBudget(error)) return;
+    await untilBudgetOpens(rejectionText(error));
   }
 }
 
-function unconfirmedError({ object }: EvictPodStep): UserError {
-  return conflictError(
+/** @throws UserError (`conflict`) if the eviction would now have another result than the confirmed one */
+async function hasTurn({ client, signal }: StepRunner, step: EvictPodStep): Promise<boolean> {
+  const { object: pod, set, readyPeers = 0, isHeld } = step;
+  if (!set && !isHeld) return true;
+  const [node, liveSet] = await Promise.all([
+    getObject<Json<V1Node>>(client, apiPath('v1', 'nodes', { name: step.node }), signal),
+    set && readSame<AnySet>(client, { ...set, generation: undefined }, signal),
+  ]);
+  if (node && !node.spec?.unschedulable)
+    throw stoppedError(l10n.t('Stopped, because node {0} was uncordoned.', step.node));
+  if (!liveSet || readyPeers === 0) return true;
+  const ready = await listReadyPods(client, liveSet, signal);
+  if (!ready.has(pod.name)) return true;
+  if (liveSet.metadata?.deletionTimestamp || (liveSet.spec?.replicas ?? 1) <= readyPeers)
+    throw stoppedError(
+      l10n.t('Stopped, because the StatefulSet of {0} was scaled down or deleted.', pod.name),
+    );
+  if (ready.size > readyPeers) return true;
+  if (!isHeld) return false;
+  throw stoppedError(
     l10n.t(
       "Stopped, because {0} can be evicted now, but other pods of its StatefulSet aren't ready.",
-      object.name,
+      pod.name,
     ),
-    l10n.t('Run the command again to see what it will do now.'),
   );
+}
+
+function stoppedError(message: string): UserError {
+  return conflictError(message, l10n.t('Run the command again to see what it will do now.'));
 }
 
 function simulate(step: EvictPodStep, simulation: Simulation): void {
@@ -143,17 +174,6 @@ function simulate(step: EvictPodStep, simulation: Simulation): void {
     if (!simulation.waitUntil(() => isAllowed() || isRelaxed())) return;
   }
   model.deletePod(pod);
-}
-
-async function hasReadyPeers(
-  { client, signal }: StepRunner,
-  { set, object, readyPeers = 0 }: EvictPodStep,
-): Promise<boolean> {
-  if (!set || readyPeers === 0) return true;
-  const live = await getObject<AnySet>(client, pathOf(set), signal);
-  if (!live) return true;
-  const ready = await listReadyPods(client, live, signal);
-  return !ready.has(object.name) || ready.size > Math.min(readyPeers, (live.spec?.replicas ?? 1) - 1);
 }
 
 /**

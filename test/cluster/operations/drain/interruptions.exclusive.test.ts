@@ -30,11 +30,11 @@ async function setUp(t: TestContext, nodes: readonly number[], protectedContexts
     protectedContexts,
   });
   const source = new CancellationTokenSource();
-  // Each pool has its own nodes, and ends with the cluster.
-  t.after(() => {
+  t.after(async () => {
     source.cancel();
     worker.dispose();
     observer[Symbol.dispose]();
+    await pool[Symbol.asyncDispose]();
   });
   await pool.start();
   const members = nodes.map((node) => ({ node }));

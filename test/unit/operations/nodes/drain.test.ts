@@ -226,3 +226,28 @@ test('Drain stops if a held pod can go after all, while its peer is down', async
   assert.match(await api.run(await api.plan(drain)), /^Stopped, because db-0 can be evicted now/);
   assert.deepEqual(api.writes, ['PATCH n1', 'DELETE db-1']);
 });
+
+const interruptions: Record<string, readonly [(api: FakeApi) => void, RegExp]> = {
+  'the node is uncordoned': [
+    (api) => api.put('Node', 'n1', { spec: { unschedulable: null } }),
+    /n1 was uncordoned/,
+  ],
+  'the set is scaled down': [
+    (api) => api.put('StatefulSet', 'db', { spec: { replicas: 1 } }),
+    /was scaled down/,
+  ],
+  'the set is deleted without its pods': [(api) => api.remove('StatefulSet', 'db'), /StatefulSet.* db/],
+  'the last other node is cordoned': [
+    (api) => (api.put('Node', 'n2', { spec: { unschedulable: true } }), api.pass(5_000)),
+    /db-0 wouldn't come back now/,
+  ],
+};
+for (const [title, [change, message]] of Object.entries(interruptions)) {
+  test(`Drain evicts no further pod if ${title}`, async () => {
+    const api = twoNodes();
+    const plan = await api.plan(drain);
+    const untilGone = async () => change(api);
+    assert.match(await api.run(plan, { watches: { ...fakeWatches, untilGone } }), message);
+    assert.deepEqual(api.writes, ['PATCH n1', 'DELETE db-1']);
+  });
+}

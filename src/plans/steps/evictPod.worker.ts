@@ -51,8 +51,11 @@ export const evictPodHandler: StepHandler<EvictPodStep> = {
   permissions: ({ object }) => [permissionOn(object, 'create', 'eviction')],
   // One `kubectl drain` covers all pods.
   kubectl: () => [],
-  // The same check finds out whether the successor would still start.
-  canDeleteData: ({ hasClaims, awaitsSuccessor }) => (hasClaims || awaitsSuccessor === true) && 'indirectly',
+  // The same check finds out whether the successor would still start. A later pod is always checked.
+  canDeleteData({ hasClaims, awaitsSuccessor, previous }) {
+    if (!hasClaims && !awaitsSuccessor) return false;
+    return previous ? 'directly' : 'indirectly';
+  },
   simulate,
   async untilTurn(step, runner, report) {
     const wait = { set: step.set, pod: step.object, signal: runner.signal, report };
@@ -136,13 +139,13 @@ async function hasTurn({ client, signal }: StepRunner, step: EvictPodStep): Prom
   ]);
   if (node && !node.spec?.unschedulable)
     throw stoppedError(l10n.t('Stopped, because node {0} was uncordoned.', step.node));
+  if (liveSet?.metadata?.deletionTimestamp)
+    throw stoppedError(l10n.t('Stopped, because the StatefulSet of {0} is being deleted.', pod.name));
   if (!liveSet || readyPeers === 0) return true;
   const ready = await listReadyPods(client, liveSet, signal);
   if (!ready.has(pod.name)) return true;
-  if (liveSet.metadata?.deletionTimestamp || (liveSet.spec?.replicas ?? 1) <= readyPeers)
-    throw stoppedError(
-      l10n.t('Stopped, because the StatefulSet of {0} was scaled down or deleted.', pod.name),
-    );
+  if ((liveSet.spec?.replicas ?? 1) <= readyPeers)
+    throw stoppedError(l10n.t('Stopped, because the StatefulSet of {0} was scaled down.', pod.name));
   if (ready.size > readyPeers) return true;
   if (!isHeld) return false;
   throw stoppedError(

@@ -162,7 +162,6 @@ test('Drain stops before a later eviction that would now take a claim with it', 
   const plan = await api.plan(drain);
   const untilGone = async () => {
     api.put('Claim', 'data-db-0', terminating);
-    api.pass(5_000);
   };
   assert.match(
     await api.run(plan, { watches: { ...fakeWatches, untilGone } }),
@@ -237,8 +236,15 @@ const interruptions: Record<string, readonly [(api: FakeApi) => void, RegExp]> =
     /was scaled down/,
   ],
   'the set is deleted without its pods': [(api) => api.remove('StatefulSet', 'db'), /StatefulSet.* db/],
+  'the set has let go of its pods': [
+    (api) => {
+      api.put('StatefulSet', 'db', terminating);
+      api.put('Pod', 'db-0', { metadata: { ownerReferences: null } });
+    },
+    /is being deleted/,
+  ],
   'the last other node is cordoned': [
-    (api) => (api.put('Node', 'n2', { spec: { unschedulable: true } }), api.pass(5_000)),
+    (api) => api.put('Node', 'n2', { spec: { unschedulable: true } }),
     /db-0 wouldn't come back now/,
   ],
 };

@@ -2,7 +2,7 @@ import { perform } from '../../test/cluster/operations/commandSupport.ts';
 import { Pool } from '../../test/cluster/operations/drain/pool.ts';
 import { Observer } from '../../test/cluster/operations/prediction/observer.ts';
 import { TestWorker } from '../../test/support/worker.ts';
-import { type Cluster, startCluster } from '../cluster/cluster.ts';
+import { type Cluster, sharedOptions, startCluster } from '../cluster/cluster.ts';
 import { workload } from '../cluster/workload.ts';
 import { duration, percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
@@ -28,14 +28,15 @@ const loads: readonly Load[] = [
 
 /** Drains equal nodes with *Drain*, including both of its plans, and with kubectl. */
 export async function run(): Promise<BenchResult[]> {
-  await using cluster = await startCluster({ nodes: 0, keepsNamespaces: true });
-  using observer = new Observer(cluster);
+  await using cluster = await startCluster({ ...sharedOptions, nodes: 0 });
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig] });
   const results: BenchResult[] = [];
   try {
     await worker.client.show('sets', true);
     for (const load of loads) {
       const measure = async (drain: (node: string) => Promise<unknown>): Promise<number> => {
+        // The server ends the watches of an observer that falls behind, as in a large drain.
+        using observer = new Observer(cluster);
         await using pool = new Pool(cluster, observer);
         await fill(cluster, pool, load);
         return await duration(() => drain(pool.nodes[0] ?? ''));
@@ -66,7 +67,7 @@ async function fill(cluster: Cluster, pool: Pool, { sets, hasPairs, others }: Lo
   await pool.start();
   const members = [{ node: 0 }, { node: hasPairs ? 0 : 1 }, { node: 2 }];
   const addSet = async (name: string): Promise<void> => {
-    await pool.addSet({ name, members });
+    await pool.addSet({ name, members, isParallel: true });
     await pool.until(name, () => pool.readyPods(name) === members.length);
     if (hasPairs) await pool.addBudget(name, [name], { maxUnavailable: 1 });
   };

@@ -11,7 +11,7 @@ import type { ObjectRef } from './model/refs.ts';
 import type { Confirmed } from './plan.ts';
 import { type Forecast, type Prediction, predictionOf } from './risks/prediction.ts';
 import { findRisks } from './risks/risks.ts';
-import { combineEffects } from './simulation/combineFutures.ts';
+import { combineEffects } from './simulation/combineFutures.worker.ts';
 import { deletesClaimOrData } from './simulation/dataAtStake.ts';
 import type { Future } from './simulation/future.ts';
 import { simulate } from './simulation/simulate.worker.ts';

@@ -18,7 +18,7 @@ import { requiredPermissions, trySteps } from './preflight/trySteps.worker.ts';
 import { certainlyKept, findExternalDeletions, volumesAtRisk } from './risks/external/externalDeletions.ts';
 import { type Forecast, type Prediction, predictionOf } from './risks/prediction.ts';
 import { findRisks } from './risks/risks.ts';
-import { combineEffects } from './simulation/combineFutures.ts';
+import { combineEffects } from './simulation/combineFutures.worker.ts';
 import { keptClaims } from './simulation/dataAtStake.ts';
 import type { KubectlCommand } from './steps/helpers/kubectl.ts';
 import { handlerOf, type Step } from './steps/table.worker.ts';

@@ -1,11 +1,11 @@
 import { compareNames } from '../../domain/names.ts';
 import { detectRole } from '../../domain/podLabels.ts';
+import { budgetsOf } from '../../plans/model/budgets.ts';
 import type { Obstacle } from '../../plans/model/checks.ts';
 import { isOwnedBy, type PodItem, type SetItem, stepObject } from '../../plans/model/item.ts';
 import type { Model } from '../../plans/model/model.ts';
 import { controllingSet } from '../../plans/model/sets.ts';
 import { readyPods } from '../../plans/simulation/availability.ts';
-import { budgetsOf } from '../../plans/simulation/budgets.ts';
 import { findNode } from '../../plans/simulation/scheduler.ts';
 import type { EvictPodStep } from '../../plans/steps/evictPod.worker.ts';
 

@@ -1,13 +1,13 @@
 import { isSameJson } from '../../base/json.ts';
 import type { DrainBlocker } from '../../plans/dialog/drainRiskTypes.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
+import { blockingBudgets, isCovered } from '../../plans/model/budgets.ts';
 import { controllerOf, type PodItem, refOf, types } from '../../plans/model/item.ts';
 import type { Model } from '../../plans/model/model.ts';
 import { isAvailable } from '../../plans/model/sets.ts';
 import type { Drain } from '../../plans/plan.ts';
 import { computeAvailability } from '../../plans/simulation/availability.ts';
 import { blockedPods } from '../../plans/simulation/blockedPods.ts';
-import { blockingBudgets, isCovered } from '../../plans/simulation/budgets.ts';
 import type { Future } from '../../plans/simulation/future.ts';
 import type { EvictPodStep } from '../../plans/steps/evictPod.worker.ts';
 

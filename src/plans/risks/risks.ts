@@ -6,6 +6,7 @@ import { findPodReferences } from '../../state/needs/references.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { votingSystem } from '../../systems/members.ts';
 import type { Refusal, Risk } from '../dialog/riskTypes.ts';
+import { isCovered, requiredPods } from '../model/budgets.ts';
 import type { Effect } from '../model/consequences.ts';
 import { affects } from '../model/diff.ts';
 import type { PodItem, SetItem, SimulatedObject } from '../model/item.ts';
@@ -14,7 +15,6 @@ import { isUnchecked, type Model, reclaimPolicyOf, volumeOf } from '../model/mod
 import { stepObjects } from '../model/refs.ts';
 import { offsetIn, revisionOf } from '../model/sets.ts';
 import { readyPods } from '../simulation/availability.ts';
-import { isCovered, requiredPods } from '../simulation/budgets.ts';
 import { contestedPort } from '../simulation/daemonSetController.ts';
 import { hasLostVolume, hasUnknownContents } from '../simulation/dataAtStake.ts';
 import { lacksClaims } from '../simulation/statefulSetController.ts';

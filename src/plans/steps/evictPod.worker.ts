@@ -8,12 +8,12 @@ import { apiPath } from '../../kube/api/paths.ts';
 import { getObject, readPod, typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
+import { blockingBudgets } from '../model/budgets.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { conflictError } from '../model/errors.ts';
 import type { AnySet, PodItem } from '../model/item.ts';
 import type { StepObject } from '../model/refs.ts';
 import { isAvailable } from '../model/sets.ts';
-import { blockingBudgets } from '../simulation/budgets.ts';
 import { listReadyPods, permissionOn, readSame } from './helpers/requests.worker.ts';
 import type { BaseStep, EvictionWait, Simulation, StepHandler, StepRunner } from './stepHandler.ts';
 
@@ -131,17 +131,26 @@ async function untilBudgetAllows({ client, watches, signal }: StepRunner, wait: 
 
 /** @throws UserError (`conflict`) if the eviction would now have another result than the confirmed one */
 async function hasTurn({ client, signal }: StepRunner, step: EvictPodStep): Promise<boolean> {
-  const { object: pod, set, readyPeers = 0, isHeld } = step;
-  if (!set && !isHeld) return true;
+  const { set } = step;
+  if (!set && !step.isHeld) return true;
   const [node, liveSet] = await Promise.all([
     getObject<Json<V1Node>>(client, apiPath('v1', 'nodes', { name: step.node }), signal),
     set && readSame<AnySet>(client, { ...set, generation: undefined }, signal),
   ]);
   if (node && !node.spec?.unschedulable)
     throw stoppedError(l10n.t('Stopped, because node {0} was uncordoned.', step.node));
-  if (liveSet?.metadata?.deletionTimestamp)
+  return !liveSet || hasReadyPeers(client, step, liveSet, signal);
+}
+
+async function hasReadyPeers(
+  client: Api,
+  { object: pod, readyPeers = 0, isHeld }: EvictPodStep,
+  liveSet: AnySet,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (liveSet.metadata?.deletionTimestamp)
     throw stoppedError(l10n.t('Stopped, because the StatefulSet of {0} is being deleted.', pod.name));
-  if (!liveSet || readyPeers === 0) return true;
+  if (readyPeers === 0) return true;
   const ready = await listReadyPods(client, liveSet, signal);
   if (!ready.has(pod.name)) return true;
   if ((liveSet.spec?.replicas ?? 1) <= readyPeers)

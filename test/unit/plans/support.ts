@@ -1,5 +1,5 @@
 import { predictionOf } from '../../../src/plans/risks/prediction.ts';
-import { combineEffects } from '../../../src/plans/simulation/combineFutures.ts';
+import { combineEffects } from '../../../src/plans/simulation/combineFutures.worker.ts';
 import { createItem, stepObject, types, type SimulatedObject } from '../../../src/plans/model/item.ts';
 import type { ClusterState } from '../../../src/plans/model/model.ts';
 import { findExternalDeletions } from '../../../src/plans/risks/external/externalDeletions.ts';

@@ -84,7 +84,7 @@ function planInShell(
   ];
   return new Promise((resolve) => {
     execFile(process.execPath, args, (error, stdout) =>
-      resolve({ code: error?.code ?? 0, plan: JSON.parse(stdout) }),
+      resolve({ code: error?.code ?? 0, plan: JSON.parse(stdout) as never }),
     );
   });
 }

@@ -1,9 +1,9 @@
 import type { V1PodDisruptionBudget } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 import { selects } from '../../state/needs/placement.ts';
-import { hasType, isPod, type PodItem, type SimulatedObject, types } from '../model/item.ts';
-import type { ClusterState, Model } from '../model/model.ts';
-import { controllingSet, isAvailable, resolvePercentage } from '../model/sets.ts';
+import { hasType, isPod, type PodItem, type SimulatedObject, types } from './item.ts';
+import type { ClusterState, Model } from './model.ts';
+import { controllingSet, isAvailable, resolvePercentage } from './sets.ts';
 
 // Follows pkg/controller/disruption, and pkg/registry/core/pod/storage/eviction.go.
 

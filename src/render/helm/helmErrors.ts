@@ -27,8 +27,8 @@ const QUOTED_VALUES: readonly (readonly [RegExp, string])[] = [
   [/^( *- at '[^'\n]*': )'.*' (does not match pattern )/gm, '$1value $2'],
   // - at '/a': 'a b' is not valid uri: parse "a b": …
   [/^( *- at '[^'\n]*': )'.*' (is not valid [\w-]+).*/gm, '$1value $2'],
-  // - at '/a': maximum: got 1,234, want 9
-  [/^( *- at '[^'\n]*': (?:\w*imum|multipleOf): )got .*, (want )/gm, '$1$2'],
+  // - at '/a': maximum: got 1,234, want 9. A 0 stays, because it can mean that a value is missing.
+  [/^( *- at '[^'\n]*': (?:\w*imum|multipleOf): )got (?!0,).*, (want )/gm, '$1$2'],
   // yaml: unknown anchor 'abc' referenced
   [/(yaml: unknown anchor) '.*/g, '$1'],
   // yaml: invalid map key: map[interface {}]interface {}{"abc":interface {}(nil)}

@@ -154,6 +154,8 @@ export const brokenSets: Readonly<Record<string, Broken>> = {
     row: 'Pod anti-affinity excludes worker-1',
     spec: { replicas: 2 },
     pod: {
+      // If the cordoned node could take the pod, that would be the cause.
+      nodeSelector: { 'kubernetes.io/hostname': 'worker-1' },
       affinity: {
         podAntiAffinity: {
           requiredDuringSchedulingIgnoredDuringExecution: [

@@ -1,6 +1,5 @@
 #!/usr/bin/env node
-// The entry point of all npm scripts. This file is plain JavaScript, so that Node.js 20 can run it. It
-// installs Node.js 24, which runs the TypeScript.
+// The entry point of all npm scripts. It installs the dependencies, and runs a script on the pinned Node.js.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -9,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
-const neededMajor = 24;
+const neededMajor = 26;
 const parent = process.ppid;
 
 const targets = {

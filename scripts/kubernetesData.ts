@@ -4,7 +4,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { toolchainOf } from '../dev/cluster/binaries.ts';
 import known from '../src/manifests/schema/releases.json' with { type: 'json' };
 import { kinds } from '../src/manifests/schema/kinds.ts';
 
@@ -46,8 +45,7 @@ const releases = known
 
 /** Downloads a Go module if necessary, and returns its source folder. */
 function moduleFolder(module: string): string {
-  const env = { ...process.env, ...toolchainOf(releases.at(-1) ?? '') };
-  const go = spawnSync('go', ['mod', 'download', '-json', module], { cwd: '/', env, encoding: 'utf8' });
+  const go = spawnSync('go', ['mod', 'download', '-json', module], { cwd: '/', encoding: 'utf8' });
   if (go.error) throw go.error;
   const answer = JSON.parse(go.stdout || '{}') as { readonly Dir?: string; readonly Error?: string };
   if (answer.Dir === undefined) throw new Error(answer.Error ?? go.stderr);

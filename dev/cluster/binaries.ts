@@ -93,7 +93,8 @@ async function installed(name: keyof Binaries): Promise<string | undefined> {
 }
 
 /** The oldest version of Go that builds the programs in go.mod. */
-const goVersion = '1.26';
+const goVersion = '1.27';
+const goRelease = `${goVersion}.3`;
 
 /** Returns whether the `go` on the PATH is new enough. */
 async function hasGo(): Promise<boolean> {
@@ -112,26 +113,26 @@ export async function canGetGo(): Promise<boolean> {
 
 export const installGoOrMicromamba = `Install micromamba (${micromambaGuide}), or Go ${goVersion} or newer (https://go.dev/dl/).`;
 
+/** The Go of conda-forge may be older, but it can download a newer toolchain. */
+async function downloadGo(log: Log): Promise<string> {
+  const older = join(await condaForge('go-nocgo', '1.26', log), 'bin/go');
+  const env = { ...process.env, GOTOOLCHAIN: `go${goRelease}` };
+  const { stdout } = await run(older, ['env', 'GOROOT'], { cwd: '/', env });
+  return join(stdout.trim(), 'bin/go');
+}
+
 /**
  * Returns the Go command: that on the PATH, or else one from conda-forge. Throws an error with instructions
  * if there is neither.
  */
 export async function requireGo(why: string, log: Log = console.error): Promise<string> {
   if (await hasGo()) return 'go';
-  if (await findInstaller()) return join(await condaForge('go-nocgo', goVersion, log), 'bin/go');
+  if (await findInstaller()) return downloadGo(log);
   throw new UserError({
     code: 'not-found',
     message: `${why} requires Go or micromamba.`,
     remedy: installGoOrMicromamba,
   });
-}
-
-/**
- * Returns the variables that make Go use a toolchain that can read and build a release such as `1.38.0`. Go
- * downloads that toolchain itself, so only those who work with the release need it.
- */
-export function toolchainOf(release: string): NodeJS.ProcessEnv {
-  return Number(release.split('.')[1]) >= 38 ? { GOTOOLCHAIN: 'go1.27.3' } : {};
 }
 
 /** Returns the number of packages that a build may have to compile. Returns 0 if the number is unknown. */
@@ -153,8 +154,6 @@ export async function goBuild(options: {
   readonly args: readonly string[];
   readonly what: string;
   readonly minutes?: string;
-  /** Additional environment variables. */
-  readonly env?: NodeJS.ProcessEnv;
   readonly log: Log;
 }): Promise<void> {
   const go = await requireGo(`Building ${options.what}`, options.log);
@@ -162,7 +161,7 @@ export async function goBuild(options: {
   const temp = await mkdtemp(join(tmpdir(), 'kubesets-build-'));
   // With fewer garbage collections, the compiler takes about 15 % less time.
   const settings = { CGO_ENABLED: '0', GOFLAGS: '', GOWORK: 'off', GOGC: '400', GOTMPDIR: temp };
-  const env = { ...process.env, ...settings, ...options.env };
+  const env = { ...process.env, ...settings };
   let total = 0;
   const modes = options.args.filter((arg) => arg.startsWith('-mod='));
   const packages = options.args.slice(options.args.indexOf('-o') + 2);
@@ -317,7 +316,6 @@ async function otherRelease(
         ...needed.map((name) => packages[name]),
       ],
       what: `Kubernetes ${release}`,
-      env: toolchainOf(release),
       log,
     });
   }
@@ -331,13 +329,12 @@ async function otherRelease(
 export async function moduleOf(release: string): Promise<string> {
   const go = await requireGo(`Kubernetes ${release}`);
   const module = `k8s.io/kubernetes@v${release}`;
-  const env = { ...process.env, ...toolchainOf(release) };
-  const { stdout } = await run(go, ['mod', 'download', '-json', module], { cwd: clusterSource, env });
+  const { stdout } = await run(go, ['mod', 'download', '-json', module], { cwd: clusterSource });
   const source = await readFile((JSON.parse(stdout) as { GoMod: string }).GoMod, 'utf8');
   const published = [...source.matchAll(/^\s*(k8s\.io\/(?!sample-)\S+) => \.\/staging/gm)];
   return [
     'module kubesets.invalid/cluster',
-    'go 1.26.0',
+    `go ${goRelease}`,
     ...controlPlane.map((name) => `tool k8s.io/kubernetes/cmd/${files[name]}`),
     `require k8s.io/kubernetes v${release}`,
     ...published.map(([, name]) => `require ${name} v0${release.slice(1)}`),

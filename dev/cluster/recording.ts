@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { UserError } from '../../src/base/errors.ts';
 import { knownKind } from '../../src/manifests/schema/kinds.ts';
-import { moduleOf, releaseOf, requireGo, toolchainOf, type Log } from './binaries.ts';
+import { moduleOf, releaseOf, requireGo, type Log } from './binaries.ts';
 import { clusterSource } from './paths.ts';
 
 interface Manifest {
@@ -58,7 +58,7 @@ async function record(version: string, log: Log): Promise<readonly Manifest[]> {
     const release = releaseOf(version);
     await writeFile(join(temp, 'go.mod'), await moduleOf(release));
     const output = join(temp, 'recording.jsonl');
-    const variables = { ...toolchainOf(release), RECORDING: output };
+    const variables = { RECORDING: output };
     const run = (...args: readonly string[]): Promise<string> => runGo(go, args, temp, variables);
     const kubernetes = await run('list', '-mod=mod', '-m', '-f', '{{.Dir}}', 'k8s.io/kubernetes');
     await run('run', 'instrument.go', kubernetes.trim(), ...groups);

@@ -21,16 +21,15 @@ const banner = `const require = process.getBuiltinModule('node:module').createRe
 // provide `vscode` only to `require`.
 const commonJsEntry = `exports.activate = async (context) => (await import('./extension.js')).activate(context);\n`;
 
-/** The oldest Node.js for the command line, which is the oldest that undici supports. */
-export const oldestNode = { major: 22, minor: 19 };
+/** The oldest major version of Node.js for the command line. */
+export const oldestNode = 26;
 
 // An old Node.js can't even parse the bundle, so the check has its own file, without newer syntax.
 const commandLineEntry = `#!/usr/bin/env node
-const [major, minor] = process.versions.node.split('.').map(Number);
-if (major > ${oldestNode.major} || (major === ${oldestNode.major} && minor >= ${oldestNode.minor})) {
+if (parseInt(process.versions.node) >= ${oldestNode}) {
   import('./cli-main.js');
 } else {
-  console.error('Kube Sets requires Node.js ${oldestNode.major}.${oldestNode.minor} or newer, but this is %s.', process.version);
+  console.error('Kube Sets requires Node.js ${oldestNode} or newer, but this is %s.', process.version);
   process.exitCode = 2;
 }
 `;
@@ -58,6 +57,7 @@ function options(name: string, entry: string, production: boolean, others = {}):
     splitting: true,
     format: 'esm',
     platform: 'node',
+    // The extension runs on the Node.js of VS Code, which is 22 in the oldest supported version.
     target: 'node22',
     plugins: [requireVscode],
     external: ['bufferutil', 'utf-8-validate', 'supports-color'],

@@ -14,8 +14,8 @@ const folder = import.meta.dirname;
 const modules = join(folder, 'node_modules');
 const vscode = join(modules, 'code-server/lib/vscode');
 const serverMain = join(vscode, 'out/server-main.js');
-const bundledNode = join(folder, `../../node_modules/node-linux-${process.arch}/bin/node`);
-const node = existsSync(bundledNode) ? bundledNode : process.execPath;
+/** The Node.js that this version of VS Code ships with. */
+const node = join(modules, `node-linux-${process.arch}/bin/node`);
 
 /** Settings that prevent notifications and make terminals readable in tests, for both desktop and server. */
 export const quietSettings = {

@@ -1,7 +1,7 @@
 import { cp, glob, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 import manifest from '../../package.json' with { type: 'json' };
 import { oldestNode } from '../../dev/lib/bundle.ts';
 import { commandLinePackagePath, root } from '../../dev/lib/paths.ts';
@@ -26,14 +26,14 @@ export async function packCommandLine(): Promise<void> {
       repository,
       type: 'module',
       bin: { [name]: 'dist/cli.js' },
-      engines: { node: `>=${oldestNode.major}.${oldestNode.minor}` },
+      engines: { node: `>=${oldestNode}` },
     };
     await writeFile(join(folder, 'package.json'), JSON.stringify(packageJson, undefined, 2));
     await writeFile(
       join(folder, 'README.md'),
       `# Kube Sets\n\n${description}\n\nRun \`${name} --help\` for its options.\n`,
     );
-    const { status, error } = spawn.sync('npm', ['pack', '--loglevel=error'], {
+    const { status, error } = spawnSync('npm', ['pack', '--loglevel=error'], {
       cwd: folder,
       stdio: ['ignore', 'ignore', 2],
     });

@@ -3,14 +3,14 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 import { commandLinePackagePath, root } from '../../dev/lib/paths.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kube-sets-installed-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
 const run = (command: string, args: readonly string[]) =>
-  spawn.sync(command, args, { cwd: folder, encoding: 'utf8' });
+  spawnSync(command, args, { cwd: folder, encoding: 'utf8' });
 const kubeSets = (args: readonly string[]) => run(join(folder, 'node_modules/.bin/kube-sets'), args);
 
 before(() => {

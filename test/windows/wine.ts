@@ -123,7 +123,8 @@ export async function runNode(script: string, args: readonly string[], options: 
 }
 
 export function runCli(args: readonly string[], options: Options = {}): Promise<Result> {
-  return runNode(builtFile('cli.js'), args, options);
+  // cli.js would refuse the Node.js that runs under Wine.
+  return runNode(builtFile('cli-main.js'), args, options);
 }
 
 /** Like `startThread`, but the thread runs in Windows Node.js. */

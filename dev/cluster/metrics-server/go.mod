@@ -1,6 +1,6 @@
 module kubesets.invalid/metrics-server
 
-go 1.26.4
+go 1.27.3
 
 tool sigs.k8s.io/metrics-server/cmd/metrics-server
 

@@ -105,7 +105,7 @@ describe('snippets', () => {
 
   it('are valid in random sequences', async () => {
     const steps = fc.array(fc.tuple(fc.nat(), fc.nat()), { minLength: 20, maxLength: 20 });
-    const property = fc.asyncProperty(fc.constantFrom(...sets), steps, async (set, choices) => {
+    const property = fc.property(fc.constantFrom(...sets), steps, async (set, choices) => {
       let text = set;
       for (const [line, choice] of choices) {
         const offered = await insertions(text, line % text.split('\n').length);

@@ -176,7 +176,7 @@ interface LiveNode {
   readonly status: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
 }
 
-describe('placement agrees with the DaemonSet controller', { concurrency: false }, () => {
+describe('placement agrees with the DaemonSet controller', { concurrency: false }, async () => {
   let cluster: Cluster;
   before(async () => {
     cluster = await exclusiveCluster();
@@ -338,11 +338,11 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
     return { seen, wrong };
   }
 
-  const states = fc.sample(fc.array(nodeArbitrary, { minLength: NODES, maxLength: NODES }), {
+  const states = await fc.sample(fc.array(nodeArbitrary, { minLength: NODES, maxLength: NODES }), {
     seed,
     numRuns: 3,
   });
-  const templates = fc.sample(templateArbitrary, { seed, numRuns: SETS });
+  const templates = await fc.sample(templateArbitrary, { seed, numRuns: SETS });
   // With every seed, the first round of changes keeps one pod and removes another.
   templates[0] = {
     nodeName: undefined,

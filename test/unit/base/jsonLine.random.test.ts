@@ -101,8 +101,8 @@ test("a message can't forge a line, control a terminal or reorder text", () => {
   );
 });
 
-test('shows any other field after the message', () => {
-  fc.assert(
+test('shows any other field after the message', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.array(fc.jsonValue()), (key, values) => {
       const [name, value] = [JSON.stringify(`a ${key}`), JSON.stringify(values)];
       assert.equal(

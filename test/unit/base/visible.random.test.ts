@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { escapeLinks, unescapeLinks, withoutLinks } from '../../../src/base/visible.ts';
 import { fc } from '../../support/fastCheck.ts';
 
-test('an escaped path has no link, and still names the same file', () => {
+test('an escaped path has no link, and still names the same file', async () => {
   const parts = fc.constantFrom(
     '[a]',
     '(command:b)',
@@ -23,7 +23,7 @@ test('an escaped path has no link, and still names the same file', () => {
     assert.doesNotMatch(withoutLinks(path).replaceAll('$(icon)', ''), /(?:\]\(|<)command:/);
     assert.equal(unescapeLinks(escaped), path);
   };
-  fc.assert(fc.property(fc.string({ unit: parts }), check), { numRuns: 5000 });
+  await fc.assert(fc.property(fc.string({ unit: parts }), check), { numRuns: 5000 });
 });
 
 test("ordinary names aren't escaped", () => {

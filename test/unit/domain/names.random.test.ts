@@ -10,8 +10,8 @@ test('sorts numbers in names by their value', () => {
   assert.deepEqual(sorted.toReversed().sort(compareNames), sorted);
 });
 
-test('sorts all names in the same order, regardless of their initial order', () => {
-  fc.assert(
+test('sorts all names in the same order, regardless of their initial order', async () => {
+  await fc.assert(
     fc.property(fc.array(names, { size: 'large' }), (all) => {
       assert.deepEqual(all.toSorted(compareNames), all.toReversed().sort(compareNames));
     }),

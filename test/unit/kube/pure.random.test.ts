@@ -8,8 +8,8 @@ import { proxyFor } from '../../../src/kube/http/proxy.ts';
 import { fromResponse } from '../../../src/kube/http/serverErrors.ts';
 import { fc } from '../../support/fastCheck.ts';
 
-test('splits lines correctly wherever a chunk ends', () => {
-  fc.assert(
+test('splits lines correctly wherever a chunk ends', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.string({ unit: 'grapheme', minLength: 1 }).filter((s) => !s.includes('\n'))),
       fc.array(fc.nat(40)),
@@ -36,8 +36,8 @@ test('returns the last line even if it has no line feed', () => {
   assert.equal(splitter.end(), 'b');
 });
 
-test('splits long log lines, but never inside a character', () => {
-  fc.assert(
+test('splits long log lines, but never inside a character', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: 'grapheme' }),
       fc.integer({ min: 4, max: 20 }),

@@ -83,7 +83,7 @@ describe('takes linear time for hostile manifests', () => {
     ));
 
   test('takes linear time for random repeated characters', async () => {
-    const property = fc.asyncProperty(hostile, (one) =>
+    const property = fc.property(hostile, (one) =>
       allGrowLinearly(JSON.stringify(one), (n) => hostileText(one, n), 6000),
     );
     await fc.assert(property, { numRuns: amount(0.4).numRuns, endOnFailure: true });

@@ -8,7 +8,7 @@ import { rounds } from '../../support/seed.ts';
 import { manifests } from './manifests.ts';
 
 const texts = [
-  ...fc.sample(fc.noBias(manifests), rounds(2, 100)),
+  ...(await fc.sample(fc.noBias(manifests), { numRuns: rounds(2, 100) })),
   readFileSync(join(import.meta.dirname, 'variable-growth.yaml'), 'utf8'),
 ];
 

@@ -153,30 +153,26 @@ function stepsOf(
   }
 }
 
-test('rows and maps depend only on the objects, not on their order or history', () => {
-  const property = fc.property(
-    clusters,
-    fc.noShrink(fc.infiniteStream(fc.noBias(fc.nat()))),
-    (states, numbers) => {
-      const random: Random = (below) => (numbers.next().value as number) % below;
-      let [before] = states;
-      const window = new FakeWindow(before, NOW);
-      for (const after of states.slice(1)) {
-        const watches = resourceNames.map((resource) => stepsOf(window, resource, [before, after], random));
-        // Each watch keeps its own order, but the watches overtake each other.
-        for (const watch of shuffled(
-          watches.flatMap((steps) => steps.map(() => steps)),
-          random,
-        )) {
-          watch.shift()?.();
-          if (random(3) === 0) window.wait(random(2) === 0 ? 100 : 3_000);
-        }
-        window.wait(100);
-        window.wait(100);
-        assert.deepEqual(window.content, new FakeWindow(after, window.clock.date()).content);
-        before = after;
+test('rows and maps depend only on the objects, not on their order or history', async () => {
+  const property = fc.property(clusters, fc.noShrink(fc.iterator(fc.noBias(fc.nat()))), (states, numbers) => {
+    const random: Random = (below) => (numbers.next().value as number) % below;
+    let [before] = states;
+    const window = new FakeWindow(before, NOW);
+    for (const after of states.slice(1)) {
+      const watches = resourceNames.map((resource) => stepsOf(window, resource, [before, after], random));
+      // Each watch keeps its own order, but the watches overtake each other.
+      for (const watch of shuffled(
+        watches.flatMap((steps) => steps.map(() => steps)),
+        random,
+      )) {
+        watch.shift()?.();
+        if (random(3) === 0) window.wait(random(2) === 0 ? 100 : 3_000);
       }
-    },
-  );
-  fc.assert(property, { numRuns: rounds(30, 500), endOnFailure: true });
+      window.wait(100);
+      window.wait(100);
+      assert.deepEqual(window.content, new FakeWindow(after, window.clock.date()).content);
+      before = after;
+    }
+  });
+  await fc.assert(property, { numRuns: rounds(30, 500), endOnFailure: true });
 });

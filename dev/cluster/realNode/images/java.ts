@@ -12,7 +12,7 @@ import { installPrograms } from './programs.ts';
 const run = promisify(execFile);
 
 /** Returns the folder of a JDK. */
-export async function javaHome(log: Log, version = '17'): Promise<string> {
+export async function javaHome(log: Log, version = '25'): Promise<string> {
   return join(await condaForge('openjdk', version, log), 'lib/jvm');
 }
 
@@ -26,7 +26,7 @@ export async function mavenLibraries(folder: string, log: Log): Promise<string> 
   if (existsSync(libraries)) return libraries;
   log(`Installing ${basename(folder)} with Maven…`);
   const partial = `${libraries}.${process.pid}`;
-  const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
+  const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies';
   try {
     await run('mvn', [
       '--batch-mode',

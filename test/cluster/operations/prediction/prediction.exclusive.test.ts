@@ -311,7 +311,7 @@ function tally(names: readonly string[]): string {
 }
 
 test('plans predict what the controllers do', { concurrency: 8 }, async (t) => {
-  const scenarios = sampleScenarios(seed, WORLDS, (await minorVersionOf(cluster)) >= 38);
+  const scenarios = await sampleScenarios(seed, WORLDS, (await minorVersionOf(cluster)) >= 38);
   const tried: string[] = [];
   await Promise.all(
     scenarios.map((scenario, i) => t.test(`world ${i}`, async () => void tried.push(await check(scenario)))),

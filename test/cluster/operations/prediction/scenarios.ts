@@ -186,11 +186,14 @@ export type Scenario = Generated<typeof scenarioArbitrary> & {
  * The obstacles come from their own sample, so that a change of them leaves the rest of each scenario as it
  * is.
  */
-export function sampleScenarios(seed: number, count: number, hasRecreate: boolean): readonly Scenario[] {
+export async function sampleScenarios(
+  seed: number,
+  count: number,
+  hasRecreate: boolean,
+): Promise<readonly Scenario[]> {
   const options = { numRuns: count, unbiased: true };
-  const obstacles = fc.sample(obstaclesArbitrary, { ...options, seed: seed ^ 0x5bd1e995 });
-  return fc
-    .sample(scenarioArbitrary, { ...options, seed })
+  const obstacles = await fc.sample(obstaclesArbitrary, { ...options, seed: seed ^ 0x5bd1e995 });
+  return (await fc.sample(scenarioArbitrary, { ...options, seed }))
     .map((scenario, at) => ({ ...scenario, obstacles: obstacles[at] as Scenario['obstacles'] }))
     .map((scenario, at) => (at % 2 === 0 ? beyondAutoscaler(scenario) : scenario))
     .map((scenario, at) => (hasRecreate && at % 5 === 0 ? withRecreate(scenario) : scenario));

@@ -115,7 +115,7 @@ const isWaiting = (client: Client): boolean => servedBy(client) === undefined &&
 
 test('keeps its port, never uses a deleted pod, and leaves nothing open after random events', async () => {
   await fc.assert(
-    fc.asyncProperty(steps, async (taken) => {
+    fc.property(steps, async (taken) => {
       const clock = new FakeClock();
       const kubelet = await FakeKubelet.start((stream) => {
         stream.data(`<${stream.pod}>`);

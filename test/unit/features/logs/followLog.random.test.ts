@@ -103,7 +103,7 @@ test('never loses or repeats a line after a broken connection', async () => {
     { weight: 1, arbitrary: fc.constant('read' as const) },
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
       const log = new FakeLog();
       let written = 0;
       // Times can repeat and go back within a run, but no two runs have a line with the same time.

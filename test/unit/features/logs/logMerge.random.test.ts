@@ -111,7 +111,7 @@ test('waits only once for logs that share a blocked connection', async () => {
 test('delivers each line once and keeps the order of each log', async () => {
   const step = fc.record({ source: fc.nat(3), at: fc.integer({ min: 1, max: 20 }), pause: fc.nat(400) });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
       const { merged, texts, pass } = merge();
       const sources = Array.from({ length: 4 }, () => merged.add());
       for (const [i, { source, at, pause }] of steps.entries()) {

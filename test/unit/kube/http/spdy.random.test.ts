@@ -66,8 +66,8 @@ const frame = fc.oneof(
     .map((type): Frame => ({ bytes: controlFrame(type, 0, [0, 0, 0, 1, 1]), events: [] })),
 );
 
-test('parses frames correctly wherever a chunk ends', () => {
-  fc.assert(
+test('parses frames correctly wherever a chunk ends', async () => {
+  await fc.assert(
     fc.property(
       fc.array(frame, { maxLength: 20 }),
       fc.array(fc.nat(2_000), { maxLength: 30 }),

@@ -130,7 +130,7 @@ test('never throws in incomplete documents', async () => {
       };
     });
   await fc.assert(
-    fc.asyncProperty(torn, async ({ text, offset }) => {
+    fc.property(torn, async ({ text, offset }) => {
       checkRanges(text, offset, await completeAt(text, offset));
       const hover = hoverAt(parsed(text), offset, docs);
       if (hover) assert.ok(hover.range.start >= 0 && hover.range.end <= text.length);

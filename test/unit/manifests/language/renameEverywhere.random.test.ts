@@ -56,9 +56,9 @@ describe('names in scaffolds and invalid manifests', () => {
       }
     });
 
-    it(`can be changed and restored in ${title} without new findings`, () => {
+    it(`can be changed and restored in ${title} without new findings`, async () => {
       if (all.length === 0) return;
-      fc.assert(
+      await fc.assert(
         fc.property(fc.nat(all.length - 1), fc.stringMatching(/^zz-[a-x]{2,6}$/), (index, other) => {
           const occurrence = all[index];
           assert.ok(occurrence);

@@ -217,7 +217,7 @@ test('mongo-username-missing: only checks the official image with its start scri
   );
 });
 
-test("doesn't throw for incomplete manifests, or offer fixes that cause syntax errors", () => {
+test("doesn't throw for incomplete manifests, or offer fixes that cause syntax errors", async () => {
   const texts = [...ruleDocs.values()].flatMap(({ incorrect, correct }) => [incorrect, correct]);
   const cut = fc.record({
     text: fc.constantFrom(...texts),
@@ -225,7 +225,7 @@ test("doesn't throw for incomplete manifests, or offer fixes that cause syntax e
     length: fc.nat(60),
     insert: fc.constantFrom('', '\n', ' ', ':', '- ', '{}', '[]', '~', '"', '&a ', '*a'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(cut, ({ text, from, length, insert }) => {
       const typed = text.slice(0, from) + insert + text.slice(from + length);
       for (const finding of findAll(typed)) {

@@ -16,8 +16,8 @@ const { stackTraceLimit } = Error;
 before(() => void (Error.stackTraceLimit = 0));
 after(() => void (Error.stackTraceLimit = stackTraceLimit));
 
-test('returns the same findings with and without a cache, and only ranges in the document', () => {
-  fc.assert(
+test('returns the same findings with and without a cache, and only ranges in the document', async () => {
+  await fc.assert(
     fc.property(yamlText, fc.array(yamlEdit, { minLength: each, maxLength: each }), (start, edits) => {
       const cache = new LintCache();
       let manifest = parse(start);
@@ -32,8 +32,8 @@ test('returns the same findings with and without a cache, and only ranges in the
   );
 });
 
-test('returns the same fixes with and without a cache', () => {
-  fc.assert(
+test('returns the same fixes with and without a cache', async () => {
+  await fc.assert(
     fc.property(yamlText, fc.array(yamlEdit, { minLength: 5, maxLength: 5 }), (start, edits) => {
       const cache = new LintCache();
       let manifest = parse(start);

@@ -46,7 +46,7 @@ describe('spacesForTabs', () => {
     assert.equal(converted(clean), undefined);
   });
 
-  it('restores any indentation that was replaced by tabs', () => {
+  it('restores any indentation that was replaced by tabs', async () => {
     const nested = fc.letrec((tie) => ({
       map: fc.dictionary(fc.stringMatching(/^[a-c]{1,3}$/), tie('value'), {
         minKeys: 1,
@@ -55,7 +55,7 @@ describe('spacesForTabs', () => {
       }),
       value: fc.oneof({ maxDepth: 3 }, fc.constant('x'), tie('map')),
     })).map;
-    fc.assert(
+    await fc.assert(
       fc.property(nested, fc.constantFrom(2, 4, 8), (map, width) => {
         const text = `r: ${yaml(map, width, 1)}\n`;
         const tabs = text.replaceAll(' '.repeat(width), '\t');

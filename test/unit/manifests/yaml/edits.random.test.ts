@@ -256,8 +256,8 @@ function checkRest(before: string, made: readonly TextEdit[], after: string): vo
   assert.equal(rest, before.slice(from));
 }
 
-test('inserts a value that can be read back, and changes nothing else', () => {
-  fc.assert(
+test('inserts a value that can be read back, and changes nothing else', async () => {
+  await fc.assert(
     fc.property(frame, json, ([text, key], value) => {
       const made = edits.putIn(text, root(text), [key, 'new'], value);
       const after = applyEdits(text, made);
@@ -279,7 +279,7 @@ test('quotes nested strings and keys that only Kubernetes reads as numbers', () 
   }
 });
 
-test('sets a scalar that can be read back', () => {
+test('sets a scalar that can be read back', async () => {
   const texts = fc.constantFrom(
     'a: x\n',
     "a: 'x' # c\n",
@@ -289,7 +289,7 @@ test('sets a scalar that can be read back', () => {
     'a: [x]\n',
     'a: |\n  x\nb: 1\n',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.oneof(word, fc.integer(), fc.boolean(), fc.constant(null)), (text, value) => {
       const node =
         scalarAt(root(text), 'a') ?? scalarAt(root(text), 'a', 'b') ?? scalarAt(root(text), 'a', 0);
@@ -303,8 +303,8 @@ test('sets a scalar that can be read back', () => {
   );
 });
 
-test('removes a key and nothing else', () => {
-  fc.assert(
+test('removes a key and nothing else', async () => {
+  await fc.assert(
     fc.property(
       fc.dictionary(fc.constantFrom('k', 'l', 'm', 'n'), json, { minKeys: 2, noNullPrototype: true }),
       fc.boolean(),
@@ -319,7 +319,7 @@ test('removes a key and nothing else', () => {
               );
         const path = inner ? ['l', 0, 'm'] : ['m'];
         const map = mapAt(root(text), ...path) as MapNode;
-        const key = map.entries[0]?.key as string;
+        const key = map.entries[0]?.key as keyof typeof value;
         const after = applyEdits(text, edits.removeKey(text, map, key));
         const { [key]: _gone, ...rest } = value;
         assert.deepEqual(toJs(at(root(after), ...path) as never), rest, after);

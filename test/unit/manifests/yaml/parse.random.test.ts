@@ -227,12 +227,12 @@ const piece = fc.constantFrom(
   ':',
 );
 
-test('never throws, and returns only ranges in the document', () => {
+test('never throws, and returns only ranges in the document', async () => {
   const texts = fc.oneof(
     fc.array(piece, { maxLength: 60 }).map((parts) => parts.join('')),
     fc.string({ unit: 'binary' }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const manifest = parse(text);
       let end = 0;
@@ -256,8 +256,8 @@ test('never throws, and returns only ranges in the document', () => {
   );
 });
 
-test('returns nested ranges for nested nodes', () => {
-  fc.assert(
+test('returns nested ranges for nested nodes', async () => {
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 40 }), (parts) => {
       for (const document of parse(parts.join('')).documents) {
         if (!document.root) continue;

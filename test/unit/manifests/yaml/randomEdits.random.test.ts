@@ -13,8 +13,8 @@ const { stackTraceLimit } = Error;
 before(() => void (Error.stackTraceLimit = 0));
 after(() => void (Error.stackTraceLimit = stackTraceLimit));
 
-test('returns the same result for an edit as for a new file', () => {
-  fc.assert(
+test('returns the same result for an edit as for a new file', async () => {
+  await fc.assert(
     fc.property(yamlText, fc.array(yamlEdit, { minLength: each, maxLength: each }), (start, edits) => {
       let manifest = parse(start);
       for (const text of versions(start, edits)) {
@@ -29,8 +29,8 @@ test('returns the same result for an edit as for a new file', () => {
   );
 });
 
-test("doesn't change the previous manifest", () => {
-  fc.assert(
+test("doesn't change the previous manifest", async () => {
+  await fc.assert(
     fc.property(yamlText, yamlEdit, (text, edit) => {
       const before = parse(text);
       parse(edited(text, edit), before);

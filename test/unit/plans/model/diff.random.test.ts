@@ -52,11 +52,11 @@ test('reports swapped items, but no new order for an added one', () => {
   ]);
 });
 
-test('is empty exactly if the objects are equal', () => {
+test('is empty exactly if the objects are equal', async () => {
   // With so few values, many pairs are equal, or differ only in their order.
   const item = fc.record({ name: fc.constantFrom('A', 'B'), value: fc.constantFrom(0, '0') });
   const value = fc.oneof(fc.array(item, { maxLength: 3 }), item, fc.constantFrom('', false, {}));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(value, { minLength: 20, maxLength: 20 }), (values) => {
       for (const a of values) {
         for (const b of values)

@@ -107,7 +107,7 @@ describe('the members of a DaemonSet', () => {
     }
   });
 
-  test('returns every node once, with correct counts, for random nodes and pods', () => {
+  test('returns every node once, with correct counts, for random nodes and pods', async () => {
     const nodes = fc.uniqueArray(
       fc.record({
         name: fc.nat(20).map((n) => `n${n}`),
@@ -122,7 +122,7 @@ describe('the members of a DaemonSet', () => {
     const pods = fc.array(
       fc.record({ node: fc.nat(25).map((n) => `n${n}`), ready: fc.boolean(), deleting: fc.boolean() }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(nodes, pods, fc.boolean(), (someNodes, somePods, tolerant) => {
         const set = daemonSet({ template: tolerant ? { tolerations: [{ operator: 'Exists' }] } : {} });
         const all = someNodes.map((n) => node(n.name, { taints: n.taints }));

@@ -236,7 +236,7 @@ describe('the members of a StatefulSet', () => {
     );
   });
 
-  test("returns every ordinal once for random pods, and a pod waits only for a lower ordinal that isn't ready", () => {
+  test("returns every ordinal once for random pods, and a pod waits only for a lower ordinal that isn't ready", async () => {
     const options = fc.record({
       ordinal: fc.nat(12),
       ready: fc.boolean(),
@@ -244,7 +244,7 @@ describe('the members of a StatefulSet', () => {
       node: fc.constantFrom('n1', ''),
       phase: fc.constantFrom('Running', 'Pending', 'Failed'),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.record({
           replicas: fc.nat(8),

@@ -23,7 +23,7 @@ test('groups nodes by reason, counts all of them, and lists only some', () => {
   assert.deepEqual([alone.reaches, alone.excluded.items.length, alone.excluded.complete], [1, 100, false]);
 });
 
-test('returns undefined for an invalid pod spec', () => {
+test('returns undefined for an invalid pod spec', async () => {
   for (const wrong of [
     undefined,
     null,
@@ -53,7 +53,7 @@ test('returns undefined for an invalid pod spec', () => {
       fc.dictionary(key, tie('value'), { maxKeys: 3 }),
     ),
   })).value;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(key, deep), (json) => {
       const spec = typedPlacement(json);
       if (spec) placementPreview(spec, [node(1)]);

@@ -88,8 +88,8 @@ const name = fc.oneof(
   fc.tuple(word, word).map((parts) => parts.join('@')),
 );
 
-test('a label never stands for two contexts, in any order', () => {
-  fc.assert(
+test('a label never stands for two contexts, in any order', async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(name, { maxLength: 12 }), (names) => {
       const labels = contextLabels(names);
       assert.equal(new Set(labels.values()).size, names.length);

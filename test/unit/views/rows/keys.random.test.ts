@@ -34,12 +34,12 @@ const anyKey: Arbitrary<RowKey> = fc.oneof(
   }),
 );
 
-test('formatted keys can be parsed, whatever names they contain', () => {
-  fc.assert(fc.property(anyKey, (key) => assert.deepEqual(parseKey(formatKey(key)), { ...key })));
+test('formatted keys can be parsed, whatever names they contain', async () => {
+  await fc.assert(fc.property(anyKey, (key) => assert.deepEqual(parseKey(formatKey(key)), { ...key })));
 });
 
-test('formats different keys differently', () => {
-  fc.assert(
+test('formats different keys differently', async () => {
+  await fc.assert(
     fc.property(anyKey, anyKey, (a, b) => {
       fc.pre(JSON.stringify(a) !== JSON.stringify(b));
       assert.notEqual(formatKey(a), formatKey(b));

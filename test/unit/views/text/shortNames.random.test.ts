@@ -63,10 +63,10 @@ for (const [title, labels] of Object.entries(lists))
     assert.deepEqual(labelsOf(Object.keys(labels)), Object.values(labels));
   });
 
-test('gives different names different labels, in any order', () => {
+test('gives different names different labels, in any order', async () => {
   const word = fc.constantFrom('-a', '-0', '.eu', '-postgresql', '-alertmanager', '-averyveryverylongword');
   const name = fc.array(word, { minLength: 1, maxLength: 6 }).map((words) => words.join('').slice(1));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(name, { maxLength: 40 }), (names) => {
       const labels = labelsOf(names);
       assert.equal(new Set(labels).size, names.length);
@@ -75,7 +75,7 @@ test('gives different names different labels, in any order', () => {
   );
 });
 
-test('a label suits only its own name, keeps the stage, and prefers other words to hashes', () => {
+test('a label suits only its own name, keeps the stage, and prefers other words to hashes', async () => {
   const choices = [
     ['orders', 'inventory', 'alertmanager'],
     ['prod', 'staging', 'blue', 'green'],
@@ -86,7 +86,7 @@ test('a label suits only its own name, keeps the stage, and prefers other words 
   ];
   const name = fc.tuple(...choices.map((words) => fc.constantFrom(...words))).map((words) => words.join('-'));
   const withoutHash = (text: string): string => text.replace(/[\da-f]{8}/, '');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(name, { maxLength: 30 }), (names) => {
       for (const [text, label] of shortNames(names, 20)) {
         const pattern = new RegExp(`^${label.replaceAll('…', '.*')}$`);

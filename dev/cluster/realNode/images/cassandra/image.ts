@@ -31,7 +31,8 @@ export const cassandra: Image = {
   },
   async install(root, log) {
     await installShellTools(root);
-    await installJava(root, log);
+    // Cassandra 5.0 doesn't run on a later Java.
+    await installJava(root, log, '17');
     await installLibraries(root, import.meta.dirname, log);
     await cp(join(import.meta.dirname, 'conf'), join(root, 'etc/cassandra'), { recursive: true });
   },

@@ -33,7 +33,7 @@ export const elasticsearch: Image = {
   },
   async install(root, log) {
     await installShellTools(root);
-    await installJava(root, log, '25');
+    await installJava(root, log);
     const target = join(root, home);
     const archive = join(await mavenLibraries(import.meta.dirname, log), `${release}.zip`);
     await run('unzip', ['-q', archive, '-d', dirname(target)]);

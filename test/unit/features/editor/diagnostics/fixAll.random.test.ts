@@ -46,8 +46,8 @@ describe('fixAll', () => {
     assert.equal(fixAll('a', toggle).edit, undefined);
   });
 
-  it('has the same result as applying each fix separately', () => {
-    fc.assert(
+  it('has the same result as applying each fix separately', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom('x', 'y', 'a', '\n') }), (text) => {
         const { edit } = fixAll(text, nextFix);
         assert.equal(edit ? applyEdits(text, [edit]) : text, text.replaceAll('x', 'y'));

@@ -36,8 +36,8 @@ test('accepts the same base64 as Go', () => {
   }
 });
 
-test('decodes encoded text to the original', () => {
-  fc.assert(
+test('decodes encoded text to the original', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), (text) => {
       const encoded = encodeBase64(text);
       assert.equal(base64Stop(encoded), undefined);
@@ -45,7 +45,7 @@ test('decodes encoded text to the original', () => {
       assert.equal(decodeText(decodeBase64(encoded)), text);
     }),
   );
-  fc.assert(fc.property(fc.string(), (text) => assert.doesNotThrow(() => base64Stop(text))));
+  await fc.assert(fc.property(fc.string(), (text) => assert.doesNotThrow(() => base64Stop(text))));
 });
 
 test('parses IP addresses and recognizes special ones', () => {
@@ -104,7 +104,7 @@ test('parses CIDR ranges', () => {
     assert.equal(parseCidr(text), undefined, text);
 });
 
-test('accepts the same schedules as Kubernetes', () => {
+test('accepts the same schedules as Kubernetes', async () => {
   for (const schedule of [
     '* * * * *',
     '*/5 0-6 1,15 JAN-mar sun',
@@ -132,7 +132,7 @@ test('accepts the same schedules as Kubernetes', () => {
     'a * * * *',
   ])
     assert.notEqual(cronFault(schedule), undefined, schedule);
-  fc.assert(fc.property(fc.string(), (text) => assert.doesNotThrow(() => cronFault(text))));
+  await fc.assert(fc.property(fc.string(), (text) => assert.doesNotThrow(() => cronFault(text))));
 });
 
 test('treats time zones as case-sensitive', () => {

@@ -73,7 +73,7 @@ const inside = (...folders) => folders.map((folder) => `^src/${folder}/`);
 const anyModule = inside(...Object.keys(modules));
 const ui = [...inside('host'), '\\.ui\\.ts$'];
 const worker = [
-  ...inside('kube', 'cli', 'state/session', 'state/store'),
+  ...inside('kube', 'cli', 'state/evidence', 'state/session', 'state/store'),
   '\\.worker\\.ts$',
   '^src/rpc/(connection|requestRouter|thread)\\.ts$',
 ];

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileRequests } from '../../src/features/files/protocol.ts';
 import { restrictedSet } from '../../test/support/repairSets.ts';
@@ -25,7 +25,7 @@ const cases = [
   { name: 'folder', amount: FILES, unit: 'files' },
 ];
 
-/** Measures downloads from a BusyBox container on the real node, in turns with `kubectl cp`. */
+/** Measures transfers from and to a BusyBox container on the real node, in turns with `kubectl cp`. */
 export async function run(): Promise<BenchResult[]> {
   const support = await realNodeSupport();
   if (!support.ok) {
@@ -41,29 +41,44 @@ export async function run(): Promise<BenchResult[]> {
   try {
     const volume = await testVolume(worker, namespace, 'data-db-0');
     for (const { name, amount, unit } of cases) {
-      const speedOf = async (copy: (folder: string) => Promise<unknown>): Promise<number> => {
-        const folder = await mkdtemp(join(cluster.dir, 'download-'));
-        const time = await duration(() => copy(folder));
-        await rm(folder, { recursive: true });
-        return (amount * 1000) / time;
+      const localPath = join(cluster.dir, name);
+      await cluster.must(['cp', `db-0:/data/${name}`, localPath]);
+      const source = { type: 'entries', localPaths: [localPath] } as const;
+      const localFolder = join(cluster.dir, 'copy');
+      const upload = { id: '', volume, path: '/copy', source, allowsInUse: true, replaced: [] };
+      const transfers = {
+        download: {
+          ours: () =>
+            worker.client.request(fileRequests.download, { id: '', volume, path: `/${name}`, localFolder }),
+          peer: () => cluster.must(['cp', `db-0:/data/${name}`, join(localFolder, name)]),
+        },
+        upload: {
+          ours: () => worker.client.request(fileRequests.upload, upload),
+          peer: () => cluster.must(['cp', localPath, `db-0:/data/copy/${name}`]),
+        },
       };
-      const download = (localFolder: string) =>
-        worker.client.request(fileRequests.download, { id: '', volume, path: `/${name}`, localFolder });
-      const kubectlCopy = (folder: string) => cluster.must(['cp', `db-0:/data/${name}`, join(folder, name)]);
-      const [ours, peer]: [number[], number[]] = [[], []];
-      for (let i = 0; i < ROUNDS; i++) {
-        ours.push(await speedOf(download));
-        peer.push(await speedOf(kubectlCopy));
+      const speedOf = async (copy: () => Promise<unknown>): Promise<number> => {
+        await rm(localFolder, { recursive: true, force: true });
+        await mkdir(localFolder);
+        await cluster.must(['exec', 'db-0', '--', 'sh', '-ec', 'rm -rf /data/copy; mkdir /data/copy; sync']);
+        return (amount * 1000) / (await duration(copy));
+      };
+      for (const [direction, copy] of Object.entries(transfers)) {
+        const [ours, peer]: [number[], number[]] = [[], []];
+        for (let i = 0; i < ROUNDS; i++) {
+          ours.push(await speedOf(copy.ours));
+          peer.push(await speedOf(copy.peer));
+        }
+        results.push({
+          name: `${direction} of a ${name}`,
+          unit: `${unit}/s`,
+          ours: round(median(ours)),
+          peer: round(median(peer)),
+          peerName: 'kubectl cp',
+          ratio: round(median(ours) / median(peer)),
+          note: `median of ${ROUNDS} rounds in turns; ${amount} ${unit}; only Kube Sets computes checksums`,
+        });
       }
-      results.push({
-        name: `download of a ${name}`,
-        unit: `${unit}/s`,
-        ours: round(median(ours)),
-        peer: round(median(peer)),
-        peerName: 'kubectl cp',
-        ratio: round(median(ours) / median(peer)),
-        note: `median of ${ROUNDS} rounds in turns; ${amount} ${unit}; only Kube Sets computes checksums`,
-      });
     }
   } finally {
     worker.dispose();

@@ -3,9 +3,15 @@ import type { Named, NamedSet } from '../plans/model/refs.ts';
 import type { SavedSet } from '../plans/model/savedSet.ts';
 import type { EditedRef } from './edit/protocol.ts';
 
+export interface Scaling {
+  readonly set: NamedSet;
+  readonly replicas: number;
+}
+
 /** A change that the user has asked for. All its objects are in the cluster of the request. */
 export type Operation = (
-  | { readonly type: 'scale'; readonly set: NamedSet; readonly replicas: number }
+  | ({ readonly type: 'scale' } & Scaling)
+  | { readonly type: 'scaleSeveral'; readonly scalings: readonly Scaling[] }
   /** Makes the user's changes from `base` to `edited`. `problems` are as for `apply`. */
   | {
       readonly type: 'edit';

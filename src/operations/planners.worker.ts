@@ -25,7 +25,7 @@ import {
   planRollBack,
   planUnblock,
 } from './rollout/planRollout.worker.ts';
-import { planScale } from './scale/planScale.worker.ts';
+import { planScale, planScaleSeveral } from './scale/planScale.worker.ts';
 import { planReplaceVolume } from './volumes/planReplace.worker.ts';
 import { planDiscard, planGrow, planResume } from './volumes/planVolumes.worker.ts';
 
@@ -33,6 +33,7 @@ type Planner<T extends Operation['type']> = (snapshot: Snapshot, operation: Oper
 
 const planners: { readonly [T in Operation['type']]: Planner<T> } = {
   scale: planScale,
+  scaleSeveral: planScaleSeveral,
   edit: planEdit,
   restart: planRestart,
   rollBack: planRollBack,

@@ -25,6 +25,12 @@ export interface PlannedCluster extends ClusterRef {
   readonly isProtected: boolean;
 }
 
+/** The pods that a StatefulSet wants. One without any may show how many it had. */
+export interface PodCounts {
+  readonly current: number;
+  readonly earlier?: { readonly replicas: number; readonly source: 'manifest' | 'claims' };
+}
+
 export const planRequests = {
   /** Changes nothing. @throws UserError (`forbidden`) if read-only, (`conflict`) if an object is gone */
   plan: request<PlanRequest, { plan: Plan; cluster: PlannedCluster }>('plan/make'),
@@ -32,6 +38,8 @@ export const planRequests = {
   run: request<RunRequest, RunResult>('plan/run'),
   /** Reads a set for the questions before a plan. @throws UserError (`conflict`) if it is gone */
   readSet: request<{ set: SetRef }, Json<V1StatefulSet>>('set/read'),
+  /** @throws UserError (`conflict`) if the set is gone */
+  readCounts: request<{ set: SetRef }, PodCounts>('set/counts'),
 };
 
 export interface Deletion {

@@ -22,6 +22,7 @@ import { SessionEvictionWatches } from './nodes/evictionWatches.worker.ts';
 import type { Operation } from './operation.ts';
 import { makePlan } from './planners.worker.ts';
 import { deletionEnded, planProgress, type PlanRequest, planRequests, type RunRequest } from './protocol.ts';
+import { readCounts } from './scale/readCounts.worker.ts';
 import { savedSetChanged } from './volumes/protocol.ts';
 
 /**
@@ -68,6 +69,10 @@ export function servePlans(services: ViewServices, forwards: ForwardList): void 
   router.on(planRequests.readSet, async ({ set }, signal) => {
     const { client } = await sessions.openForCluster(set);
     return readSet(repeating(client), set, signal);
+  });
+  router.on(planRequests.readCounts, async ({ set }, signal) => {
+    const { client } = await sessions.openForCluster(set);
+    return readCounts(repeating(client), set, signal);
   });
 }
 

@@ -14,7 +14,7 @@ import { assess, type RunnablePlan } from './plan.worker.ts';
 import { withDataReads } from './preflight/dataReads.worker.ts';
 import { inParallel, Snapshot } from './preflight/snapshot.worker.ts';
 import type { Forecast } from './risks/prediction.ts';
-import { claimsInUse } from './risks/risks.ts';
+import { claimsInUse } from './risks/claimRisks.ts';
 import { runConcurrently } from './runConcurrently.worker.ts';
 import { deletesClaimOrData } from './simulation/dataAtStake.ts';
 import { FATAL } from './steps/helpers/clientSideApply.worker.ts';

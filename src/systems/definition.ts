@@ -59,6 +59,8 @@ export interface ImageDefinition extends ImageTraits {
    * line. Lines that had a release after their announced date aren't listed.
    */
   readonly endOfLife?: Readonly<Record<string, string>>;
+  /** Returns the system's version, if some tags start with another number. */
+  readonly findVersion?: (image: string) => readonly number[] | undefined;
   /** Returns the release line of a version. By default, it has the first two numbers. */
   readonly releaseLine?: (version: readonly number[]) => string;
 
@@ -175,6 +177,8 @@ export interface DataDefinition {
   readonly failsOnLostAndFound?: (container: Container) => boolean;
   /** True if an upgrade must not skip a major version. */
   readonly upgradesStepwise?: true;
+  /** Set if no release line can use the data of another. The program that converts it. */
+  readonly upgradeTool?: string;
 }
 
 /** A program that works on the files of a stopped server. */

@@ -80,8 +80,12 @@ export function findDataPaths(
   return image.findDataPaths?.(container, mountPaths, workingDir) ?? { dataPaths, dataDirectory, volumes };
 }
 
+export function releaseLineOf(image: ImageDefinition, version: readonly number[]): string {
+  return image.releaseLine?.(version) ?? version.slice(0, 2).join('.');
+}
+
 function findEndOfLife(image: ImageDefinition, version: readonly number[]): ImageFacts['endOfLife'] {
-  const line = image.releaseLine?.(version) ?? version.slice(0, 2).join('.');
+  const line = releaseLineOf(image, version);
   const day = image.endOfLife?.[line];
   return day === undefined ? undefined : { line, day };
 }

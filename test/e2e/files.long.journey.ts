@@ -135,6 +135,7 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.toast("aren't a backup");
   assert.equal(await readFile(join(folder, 'server.conf'), 'utf8'), '#NAME=db-0\n');
   await window.menu('base', 'Upload…', 'Files');
+  await window.choose('Files…');
   await chooseLocal(join(folder, 'server.conf'), 'server.conf');
   await confirm('Upload', 'upload');
   await window.until('base', '580Ki', 60_000, 'Files');

@@ -1,4 +1,4 @@
-import { Investigator } from '../../src/state/session/investigator.ts';
+import { Investigator } from '../../src/state/evidence/investigator.ts';
 import { Session } from '../../src/state/session/session.ts';
 import { listedSets } from '../../src/views/status.worker.ts';
 import { FakeClock } from '../unit/fakeClock.ts';

@@ -37,9 +37,9 @@ const filesWith = (pattern: RegExp, allowed: RegExp): readonly string[] =>
 
 test('only downloads, logs, scaffolding and the rendering of charts write files', () => {
   const readingImports =
-    /^import \{ (?:(?:readFile|readdir|realpath|access|constants|stat),? )+\} from '[^']+';$/gm;
+    /^import \{ (?:(?:readFile|readFileSync|createReadStream|readdir|realpath|access|constants|stat|statSync),? )+\} from '[^']+';$/gm;
   assert.deepEqual(filesWith(/['`](?:node:)?fs(?:\/promises)?['`]/, readingImports).toSorted(), [
-    'src/features/files/transfers.worker.ts',
+    'src/features/files/download.worker.ts',
     'src/features/logs/logFile.worker.ts',
     'src/render/helm/chartCache.worker.ts',
     'src/render/helm/helm.worker.ts',

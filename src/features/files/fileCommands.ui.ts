@@ -4,12 +4,13 @@ import { shortListText } from '../../base/listText.ts';
 import { withoutLinks } from '../../base/visible.ts';
 import { notify, showDialog, withStatus } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
+import { forEachSelected } from '../../host/selection.ts';
 import { confirmByName } from '../../operations/confirm.ui.ts';
 import { type FilesDeps, makeReachable, withFileProgress } from './browseFiles.ui.ts';
 import type { FileNode } from './filesView.ui.ts';
 import { changeOf, type OpenVolume, uriOf } from './fileSystem.ui.ts';
 import { sizeText, volumeLabel } from './fileText.ts';
-import { type Entry, fileRequests, type Volume } from './protocol.ts';
+import { type Entry, fileRequests, type Upload, type UploadPreview, type Volume } from './protocol.ts';
 
 // The commands of the Files view.
 
@@ -108,62 +109,121 @@ function folderDownload(deps: FilesDeps, open: OpenVolume, path: string): Change
   return { title: vscode.l10n.t('Download Folder'), run: () => downloadFiles(deps, { open, path }) };
 }
 
-export async function deleteFile(deps: FilesDeps, arg?: unknown): Promise<void> {
-  const node = await nodeOf(deps, arg, 'folder', 'file', 'link', 'special');
-  const { open, path, entry } = node;
+export async function deleteFile(deps: FilesDeps, clicked?: unknown, selected?: unknown): Promise<void> {
+  const node = await nodeOf(deps, clicked, 'folder', 'file', 'link', 'special');
+  const { open } = node;
+  const paths = outermostPaths(node, Array.isArray(selected) ? (selected as FileNode[]) : []);
   await deps.worker.request(fileRequests.assertWritable, open.volume);
+  const names = shortListText(paths);
   const confirmed = await confirmChange(deps, open.volume, {
-    message: (place) => vscode.l10n.t('Permanently delete {0} from {1}?', path, place),
-    detail:
-      entry?.type === 'folder'
-        ? vscode.l10n.t("The folder and everything in it can't be restored.")
-        : vscode.l10n.t("The file ({0}) can't be restored.", sizeText(entry?.size ?? 0)),
+    message: (place) => vscode.l10n.t('Permanently delete {0} from {1}?', names, place),
     action: vscode.l10n.t('Delete'),
-    instead:
-      entry?.type === 'file' || entry?.type === 'folder'
-        ? { title: vscode.l10n.t('Download Instead'), run: () => downloadFiles(deps, node) }
-        : folderDownload(deps, open, path.slice(0, path.lastIndexOf('/'))),
+    ...(paths.length === 1 && paths[0] === node.path
+      ? lossOfOne(deps, node)
+      : {
+          detail: vscode.l10n.t("The selected files and folders can't be restored."),
+          instead: {
+            title: vscode.l10n.t('Download Volume'),
+            run: () => downloadFiles(deps, { open, path: '' }),
+          },
+        }),
   });
   try {
-    await withStatus(vscode.l10n.t('Deleting {0}…', path), () =>
-      deps.worker.request(fileRequests.remove, changeOf(confirmed, path)),
+    await withStatus(vscode.l10n.t('Deleting {0}…', names), () =>
+      forEachSelected(paths, String, (path) =>
+        deps.worker.request(fileRequests.remove, changeOf(confirmed, path)),
+      ),
     );
   } finally {
     await refreshFiles(deps);
   }
 }
 
+/** Leaves out what a selected folder contains. @throws UserError unless all rows are entries of one volume */
+function outermostPaths(clicked: FileNode, selected: readonly FileNode[]): readonly string[] {
+  if (selected.some(({ open, entry }) => open !== clicked.open || !entry))
+    throw new UserError({
+      code: 'invalid',
+      message: vscode.l10n.t('Select only files and folders of one volume.'),
+    });
+  const paths = [...new Set([...selected, clicked].map(({ path }) => path))];
+  return paths.filter((path) => !paths.some((other) => path.startsWith(`${other}/`)));
+}
+
+function lossOfOne(deps: FilesDeps, node: FileNode): Pick<ChangeQuestion, 'detail' | 'instead'> {
+  const { open, path, entry } = node;
+  return {
+    detail:
+      entry?.type === 'folder'
+        ? vscode.l10n.t("The folder and everything in it can't be restored.")
+        : vscode.l10n.t("The file ({0}) can't be restored.", sizeText(entry?.size ?? 0)),
+    instead:
+      entry?.type === 'file' || entry?.type === 'folder'
+        ? { title: vscode.l10n.t('Download Instead'), run: () => downloadFiles(deps, node) }
+        : folderDownload(deps, open, path.slice(0, path.lastIndexOf('/'))),
+  };
+}
+
 export async function uploadFiles(deps: FilesDeps, arg?: unknown): Promise<void> {
   const { worker } = deps;
   const { open, path } = await nodeOf(deps, arg, 'volume', 'folder');
   await worker.request(fileRequests.assertWritable, open.volume);
-  const uris = await chooseLocal({ canSelectMany: true, openLabel: vscode.l10n.t('Upload') });
-  const nameOf = (uri: vscode.Uri): string => uri.path.slice(uri.path.lastIndexOf('/') + 1);
-  const names = uris.map(nameOf);
-  const entries = await worker.request(fileRequests.list, { volume: open.volume, path });
-  const replaced = names.filter((name) => entries.some((entry) => entry.name === name));
+  const { source, label } = await chooseUpload();
+  const preview = await withFileProgress(worker, vscode.l10n.t('Comparing files'), (_, token) =>
+    worker.request(fileRequests.previewUpload, { volume: open.volume, path, source }, token),
+  );
+  const { replaced } = preview;
   const confirmed = await confirmChange(deps, open.volume, {
-    message: (place) =>
-      vscode.l10n.t('Upload {0} to folder {1} of {2}?', shortListText(names), path || '/', place),
-    detail:
-      replaced.length > 0
-        ? vscode.l10n.t('This permanently replaces {0}.', shortListText(replaced))
-        : vscode.l10n.t('No file is replaced.'),
+    message: (place) => vscode.l10n.t('Upload {0} to folder {1} of {2}?', label, path || '/', place),
+    detail: uploadText(preview),
     instead: replaced.length > 0 ? folderDownload(deps, open, path) : undefined,
     action: replaced.length > 0 ? vscode.l10n.t('Upload and Replace') : vscode.l10n.t('Upload'),
   });
   try {
-    for (const uri of uris) {
-      const name = nameOf(uri);
-      const change = changeOf(confirmed, `${path}/${name}`);
-      const replaces = replaced.includes(name) ? 'any' : 'none';
-      await withFileProgress(worker, vscode.l10n.t('Uploading {0}', name), (id, token) =>
-        worker.request(fileRequests.upload, { ...change, id, localPath: uri.fsPath, replaces }, token),
-      );
-    }
+    await withFileProgress(worker, vscode.l10n.t('Uploading {0}', label), (id, token) =>
+      worker.request(fileRequests.upload, { ...changeOf(confirmed, path), id, source, replaced }, token),
+    );
   } finally {
     await refreshFiles(deps);
   }
+}
+
+/** On Windows and Linux, a dialog selects either files or folders. @throws UserError (`cancelled`) */
+async function chooseUpload(): Promise<{ readonly source: Upload['source']; readonly label: string }> {
+  const choices = [
+    { label: vscode.l10n.t('Files…'), type: 'entries', options: { canSelectMany: true } },
+    {
+      label: vscode.l10n.t('Folders…'),
+      description: vscode.l10n.t('Each becomes a subfolder'),
+      type: 'entries',
+      options: { canSelectMany: true, canSelectFiles: false, canSelectFolders: true },
+    },
+    {
+      label: vscode.l10n.t('Contents of a Folder…'),
+      description: vscode.l10n.t('Puts back what Download saved from here'),
+      type: 'contents',
+      options: { canSelectFiles: false, canSelectFolders: true },
+    },
+  ] as const;
+  const { type, options } = await pick(choices, { placeHolder: vscode.l10n.t('Select what to upload') });
+  const uris = await chooseLocal({ ...options, openLabel: vscode.l10n.t('Upload') });
+  const names = shortListText(uris.map(({ path }) => path.split('/').findLast(Boolean) ?? path));
+  return {
+    source: { type, localPaths: uris.map(({ fsPath }) => fsPath) },
+    label: type === 'contents' ? vscode.l10n.t('the contents of {0}', names) : names,
+  };
+}
+
+function uploadText({ fileCount, size, replaced, kept, skipped }: UploadPreview): string {
+  const sentences = [
+    fileCount > 1 && vscode.l10n.t('The upload has {0} files ({1}).', fileCount, sizeText(size)),
+    replaced.length > 0
+      ? vscode.l10n.t('This permanently replaces {0}.', shortListText(replaced))
+      : vscode.l10n.t('No file is replaced.'),
+    kept.length > 0 && vscode.l10n.t('Existing files that stay: {0}.', shortListText(kept)),
+    skipped.length > 0 && vscode.l10n.t('Links and special files are skipped: {0}.', shortListText(skipped)),
+  ];
+  return sentences.filter(Boolean).join(' ');
 }
 
 export async function downloadFiles(deps: FilesDeps, arg?: unknown): Promise<void> {

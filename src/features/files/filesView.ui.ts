@@ -69,7 +69,9 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
       vscode.workspace.registerFileSystemProvider(filesScheme, this.#fileSystem, { isCaseSensitive: true }),
     );
     this.add(vscode.workspace.onDidChangeTextDocument((event) => this.#fileSystem.noteChange(event)));
-    this.#view = this.add(vscode.window.createTreeView(filesViewId, { treeDataProvider: this }));
+    this.#view = this.add(
+      vscode.window.createTreeView(filesViewId, { treeDataProvider: this, canSelectMany: true }),
+    );
     this.add(
       vscode.workspace.onDidChangeConfiguration((event) => {
         if (this.#volumes.size === 0 || !event.affectsConfiguration('kubesets.readOnlyContexts')) return;

@@ -68,6 +68,23 @@ export interface Downloaded {
   readonly hasChanged: boolean;
 }
 
+/** Local files and folders that go into a folder of a volume. */
+export interface Upload extends Location {
+  /** With `contents`, the entries of these folders go there, instead of the folders themselves. */
+  readonly source: { readonly type: 'entries' | 'contents'; readonly localPaths: readonly string[] };
+}
+
+/** What an upload would do. The paths are relative to its folder. */
+export interface UploadPreview {
+  readonly fileCount: number;
+  readonly size: number;
+  readonly replaced: readonly string[];
+  /** The existing entries that stay in the folders that the upload merges with. */
+  readonly kept: readonly string[];
+  /** Local links and special files. */
+  readonly skipped: readonly string[];
+}
+
 /** The file that a write may replace: `none`, `any`, or the one with this checksum. */
 export type Replaces = string;
 
@@ -93,7 +110,10 @@ export const fileRequests = {
   write: request<Change & { content: Uint8Array; replaces: Replaces }, string>('files/write'),
   remove: request<Change, void>('files/remove'),
   download: request<Location & { id: string; localFolder: string }, Downloaded>('files/download'),
-  upload: request<Change & { id: string; localPath: string; replaces: Replaces }, void>('files/upload'),
+  /** @throws UserError if a file would replace a folder or a link, or the reverse */
+  previewUpload: request<Upload, UploadPreview>('files/previewUpload'),
+  /** Fails if it would replace other files than `replaced`. */
+  upload: request<Upload & Change & Pick<UploadPreview, 'replaced'> & { id: string }, void>('files/upload'),
 };
 
 /** The progress of the request with this ID. `percent` is absent if the total is unknown. */

@@ -24,10 +24,30 @@ export async function statEntry(access: Access, path: string): Promise<Entry> {
   return entry;
 }
 
+/** A running server can delete a file while it is being listed. */
+const LISTING = { tolerates: (error: string): boolean => /^(?:stat|find): .*No such file/.test(error) };
+
 export async function listFolder(access: Access, path: string): Promise<readonly Entry[]> {
-  // A running server can delete a file while it is being listed.
-  const tolerates = (error: string) => /^(?:stat|find): .*No such file/.test(error);
-  return parseEntries(await collectText(runScript(access, scripts.list, `${path}/`, { tolerates })));
+  return parseEntries(await collectText(runScript(access, scripts.list, `${path}/`, LISTING)));
+}
+
+/** The arguments of a script are part of a URL. */
+const MAX_TREES = 50;
+
+/** Lists everything below some subfolders. Each name is a path relative to `path`. */
+export async function listTrees(
+  access: Access,
+  path: string,
+  subfolders: readonly string[],
+): Promise<readonly Entry[]> {
+  const lists: (readonly Entry[])[] = [];
+  for (let start = 0; start < subfolders.length; start += MAX_TREES) {
+    const args = subfolders.slice(start, start + MAX_TREES).map((name) => `./${name}`);
+    lists.push(
+      parseEntries(await collectText(runScript(access, scripts.listTrees, `${path}/`, { ...LISTING, args }))),
+    );
+  }
+  return lists.flat();
 }
 
 function unexpectedOutput(): UserError {
@@ -35,7 +55,7 @@ function unexpectedOutput(): UserError {
 }
 
 function parseEntries(text: string): readonly Entry[] {
-  const lines = [...text.matchAll(/([\da-f]+) (\d+) (-?\d+) (\d+:\d+) \.\/([^/]*)\/\n/gy)];
+  const lines = [...text.matchAll(/([\da-f]+) (\d+) (-?\d+) (\d+:\d+) \.\/(.*?)\/\/\n/gsy)];
   if (lines.map(([line]) => line).join('') !== text) throw unexpectedOutput();
   return lines.map(([, hex = '', size, seconds, owner = '', name = '']) => {
     const bits = parseInt(hex, 16);
@@ -124,18 +144,38 @@ export async function writeFile(
   replaces: Replaces,
 ): Promise<void> {
   await assertSameVolume(access, path);
+  const args = [String(size), checksum, replaces];
+  await sendAndCommit(access, scripts.write, path, { args, size, chunks: withLength(chunks, size, path) });
+}
+
+interface Delivery {
+  readonly args: readonly string[];
+  readonly chunks: Chunks;
+  /** The work of checking and storing it, in bytes. */
+  readonly size: number;
+  /** The last step before the script replaces anything. @throws UserError to prevent that */
+  readonly beforeCommit?: () => Promise<void>;
+}
+
+/** Runs a script that stores a copy, prints a line, and waits for a line before it replaces anything. */
+export async function sendAndCommit(
+  access: Access,
+  script: string,
+  path: string,
+  { args, chunks, size, beforeCommit }: Delivery,
+): Promise<void> {
   const staged = Promise.withResolvers<unknown>();
   async function* input(): AsyncGenerator<Uint8Array> {
-    yield* withLength(chunks, size, path);
+    yield* chunks;
     await staged.promise;
     // Meanwhile, a pod may have started, or the user may have cancelled.
     await access.recheck?.();
+    await beforeCommit?.();
     access.signal.throwIfAborted();
     yield Buffer.from('\n');
   }
-  const args = [String(size), checksum, replaces];
   const maxSilence = MAX_SILENCE + size / SLOWEST_WRITE;
-  for await (const line of runScript(access, scripts.write, path, { args, input: input(), maxSilence }))
+  for await (const line of runScript(access, script, path, { args, input: input(), maxSilence }))
     staged.resolve(line);
 }
 
@@ -150,9 +190,12 @@ async function assertSameVolume(access: Access, path: string): Promise<void> {
   const other = (await mountsBelow(access, '')).find(
     (point) => contains(path, point) || contains(point, path),
   );
-  if (other === undefined) return;
-  const message = l10n.t("Can't change {0}: another volume is mounted at {1}.", path, other);
-  throw new UserError({ code: 'invalid', message });
+  if (other !== undefined) throw otherVolume(path, other);
+}
+
+export function otherVolume(path: string, mountPoint: string): UserError {
+  const message = l10n.t("Can't change {0}: another volume is mounted at {1}.", path, mountPoint);
+  return new UserError({ code: 'invalid', message });
 }
 
 /** Returns the paths within a folder, such as `/wal`, at which the container has other volumes. */
@@ -171,11 +214,11 @@ function parseMountPoint(line: string): string {
   return point.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
 }
 
-function contains(folder: string, path: string): boolean {
+export function contains(folder: string, path: string): boolean {
   return `${path}/`.startsWith(`${folder}/`);
 }
 
-async function* withLength(chunks: Chunks, size: number, path: string): AsyncGenerator<Uint8Array> {
+export async function* withLength(chunks: Chunks, size: number, path: string): AsyncGenerator<Uint8Array> {
   let length = 0;
   for await (const chunk of chunks) {
     length += chunk.length;

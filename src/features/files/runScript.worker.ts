@@ -228,7 +228,7 @@ function scriptError(
     case exitCodes.owner:
       return invalid(
         l10n.t(
-          "{0} wasn't saved: the container's user can't keep the file's owner. Edit it in a shell.",
+          "Can't write to {0}: the container's user can't keep the owner of a replaced file. Use a shell.",
           path,
         ),
       );

@@ -16,7 +16,7 @@ export const exitCodes = {
 
 /** Succeeds if a container has all tools, and the folder $1. Prints a line if it can't read that folder. */
 export const PROBE = `
-for tool in cat chmod chown dd du find head md5sum mv rm stat sync tar tee wc; do
+for tool in cat chmod chown dd du find head md5sum mkdir mv rm rmdir stat sync tar tee wc xargs; do
   command -v "$tool" >/dev/null || exit 1
 done
 [ -d "$1" ] || exit 1
@@ -93,12 +93,17 @@ exit "$code"`);
 
 const MUST_EXIST = '[ -e "$4" ] || [ -L "$4" ] || fail "$4"';
 const MUST_BE_REGULAR = `[ -f "$4" ] && [ ! -L "$4" ] || exit ${exitCodes.notRegular}`;
-/** A slash ends the name, because a name can contain any other character. */
-const STAT = `stat -c '%f %s %Y %u:%g %n/'`;
+/** Two slashes end the path, because a name can contain any other character. */
+const STAT = `stat -c '%f %s %Y %u:%g %n//'`;
+
+/** The length of an uploaded archive is a multiple of this. */
+export const UPLOAD_BLOCK = 65_536;
 
 export const scripts = {
   stat: script(`${MUST_EXIST}; ${STAT} "$4"`),
   list: script(`true <. || fail .; find . -mindepth 1 -maxdepth 1 -exec ${STAT} {} +`),
+  // Lists everything in the folders from $5 on.
+  listTrees: script(`shift 4; find "$@" -xdev -mindepth 1 -exec ${STAT} {} +`),
   folderSizes: script('guarded du -xk -d 1 .'),
   mounts: script('pwd -P; cat /proc/self/mounts'),
   fingerprint: script(`{ guarded find "$4" -xdev -type f -exec stat -c '%i %s %y %n' {} +; } 2>&1 | md5sum`),
@@ -190,6 +195,48 @@ elif [ "$(stat -c %u "$new")" = 0 ] && [ "$(stat -c %u .)" != 0 ]; then
   chown -h "$(stat -c %u:%g .)" "$new"
 fi
 mv -f "$new" "$4"`,
+    { hasInput: true },
+  ),
+
+  // Receives an archive of $5 blocks, with the files in `tree`, and the lists that uploadArchive.worker.ts makes.
+  // Like `write`, it replaces nothing before the copy is checked and a line has arrived. It then only renames.
+  // The lists let one program handle thousands of files.
+  upload: withTrailer(
+    `
+target=$PWD
+new=$target/.kubesets-\${1#?}
+tree=$new/tree
+each() {
+  list=$1
+  shift
+  [ ! -f "$list" ] || xargs -0 "$@" <"$list"
+}
+merge() (
+  cd "$tree/$1" || exit
+  for inner in */ .[!.]*/ ..?*/; do
+    [ -d "./$inner" ] && [ -d "$target/$1$inner" ] || continue
+    merge "$1$inner" && rmdir "./$inner" || exit
+  done
+  find . -mindepth 1 -maxdepth 1 -exec sh -c 'mv -f "$@" "$0"' "$target/$1" {} +
+)
+trap 'cd "$target" && rm -rf "$new"' EXIT
+trap 'exit 1' HUP PIPE TERM
+unset TAR_OPTIONS
+(umask 077; mkdir "$new") && mkdir "$tree" && cd "$new" || exit
+dd bs=${UPLOAD_BLOCK} count="$5" iflag=fullblock | { tar -xmof - && cat >/dev/null; } || exit
+cd "$target" && each "$new/merged" sh -c '
+  for folder; do [ -w "$folder" ] || { echo "$folder: Permission denied" >&2; exit 1; }; done' sh || exit
+cd "$tree" || exit
+[ "$(each ../files cat | md5sum)" = "$(cat ../checksum)  -" ] || exit ${exitCodes.incomplete}
+each ../folders mkdir -p || exit
+for list in ../owner-*; do each "$list" chown -h "\${list#*-}" || exit ${exitCodes.owner}; done
+for list in ../mode-*; do each "$list" chmod "\${list#*-}" || exit; done
+[ "$(stat -c %u .)" != 0 ] || for list in ../heir-*; do each "$list" chown -hR "\${list#*-}"; done
+sync -f . || exit
+echo >&3
+echo
+read -r line || exit
+merge ''`,
     { hasInput: true },
   ),
 };

@@ -105,18 +105,17 @@ export function serveFiles(services: ViewServices): void {
     return file.checksum;
   });
   on(fileRequests.download, async (scope, { id, volume, path, localFolder }) => {
-    const { download } = await import('./transfers.worker.ts');
+    const { download } = await import('./download.worker.ts');
     const local = { folder: localFolder, name: posix.basename(path) || volumeLabel(volume) };
     return download(await accessToRead(scope, volume), path, local, createProgressReporter(services, id));
   });
-  on(fileRequests.upload, async (scope, change) => {
-    const { upload } = await import('./transfers.worker.ts');
-    await upload(
-      await accessToChange(scope, change),
-      change.path,
-      change,
-      createProgressReporter(services, change.id),
-    );
+  on(fileRequests.previewUpload, async (scope, request) => {
+    const { previewUpload } = await import('./upload.worker.ts');
+    return previewUpload(await accessToChange(scope, { ...request, allowsInUse: true }), request);
+  });
+  on(fileRequests.upload, async (scope, request) => {
+    const { upload } = await import('./upload.worker.ts');
+    await upload(await accessToChange(scope, request), request, createProgressReporter(services, request.id));
   });
 }
 

@@ -80,7 +80,13 @@ export async function planRollBack(snapshot: Snapshot, operation: OperationOf<'r
     return refused('no-revision', l10n.t('{0} already has this revision.', set.name));
   const patch = { spec: { template: { ...revision.template, $patch: 'replace' } } };
   const kubectl = ['rollout', 'undo', kubectlPath(set), `--to-revision=${revision.number}`];
-  return withUnblocking(snapshot, { ...patchSet(set, { patch, kubectl }), omittedRisks: ['revision'] });
+  const isHeld = Boolean(set.raw.spec?.updateStrategy?.rollingUpdate?.partition);
+  const risks = isHeld ? [{ code: 'hold-stays', set: set.name } as const] : [];
+  return withUnblocking(snapshot, {
+    ...patchSet(set, { patch, kubectl }),
+    risks,
+    omittedRisks: ['revision'],
+  });
 }
 
 /** Deletes the pods that aren't ready, and that the controller would create from another revision. */

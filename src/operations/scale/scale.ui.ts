@@ -1,27 +1,113 @@
 import * as vscode from 'vscode';
-import { selectedSet } from '../../host/pickers.ts';
-import { askText } from '../../host/quickInput.ts';
-import { assertPossible, type ConfirmDeps, confirmPlan } from '../confirm.ui.ts';
-import { planRequests } from '../protocol.ts';
+import { notify } from '../../host/notify.ts';
+import { selectedSet, setOf } from '../../host/pickers.ts';
+import { askText, pick } from '../../host/quickInput.ts';
+import { rowsOf } from '../../host/selection.ts';
+import { invalidError } from '../../plans/model/errors.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
+import { assertPossible, commonTarget, type ConfirmDeps, confirmPlan } from '../confirm.ui.ts';
+import type { Scaling } from '../operation.ts';
+import { planRequests, type PodCounts } from '../protocol.ts';
 
-export async function scaleSet(deps: ConfirmDeps, arg?: unknown): Promise<void> {
-  const set = await selectedSet(deps.worker, arg, vscode.l10n.t('Scale'), 'StatefulSet');
-  const { spec } = await deps.worker.request(planRequests.readSet, { set });
-  const current = spec?.replicas ?? 1;
+interface Counted extends PodCounts {
+  readonly set: SetRef;
+}
+
+const known = () => ({ paths: ['spec.replicas'] });
+
+export async function scaleSet(deps: ConfirmDeps, clicked?: unknown, selected?: unknown): Promise<void> {
+  const [first, ...others] = rowsOf(clicked, selected).flatMap(setOf);
+  if (first && others.length > 0) return scaleSeveral(deps, [first, ...others]);
+  return scaleOne(
+    deps,
+    first ?? (await selectedSet(deps.worker, clicked, vscode.l10n.t('Scale'), 'StatefulSet')),
+  );
+}
+
+async function scaleOne(deps: ConfirmDeps, set: SetRef): Promise<void> {
+  const { current, earlier } = await deps.worker.request(planRequests.readCounts, { set });
   await assertPossible(deps, set, [{ type: 'scale', set, replicas: current + 1 }]);
-  const text = await askText({
-    title: vscode.l10n.t('Scale {0}', set.name),
-    prompt: vscode.l10n.t('Number of pods. Currently: {0}', current),
-    value: String(current),
-    validate: (value) =>
-      /^\d{1,4}$/.test(value.trim()) ? undefined : vscode.l10n.t('Enter a number from 0 to 9999.'),
-  });
-  const replicas = Number(text);
+  const prompt = earlier
+    ? vscode.l10n.t('Number of pods. Currently: 0. Before: {0}', earlierText(earlier))
+    : vscode.l10n.t('Number of pods. Currently: {0}', current);
+  const replicas = await askCount(vscode.l10n.t('Scale {0}', set.name), prompt, earlier?.replicas ?? current);
   await confirmPlan(deps, {
     target: set,
     operation: { type: 'scale', set, replicas },
     message: (place) => vscode.l10n.t('Scale StatefulSet {0} to {1} in {2}?', set.name, replicas, place),
-    known: () => ({ paths: ['spec.replicas'] }),
+    known,
     action: vscode.l10n.t('Scale'),
   });
+}
+
+async function scaleSeveral(deps: ConfirmDeps, sets: readonly [SetRef, ...SetRef[]]): Promise<void> {
+  const target = commonTarget(sets);
+  const daemonSet = sets.find(({ kind }) => kind === 'DaemonSet');
+  if (daemonSet)
+    throw invalidError(
+      vscode.l10n.t("DaemonSet {0} can't be scaled.", daemonSet.name),
+      vscode.l10n.t('Select only StatefulSets.'),
+    );
+  const all = await Promise.all(
+    sets.map(async (set) => ({ set, ...(await deps.worker.request(planRequests.readCounts, { set })) })),
+  );
+  const samples = all.map(({ set, current }) => ({ set, replicas: current + 1 }));
+  await assertPossible(deps, target, [{ type: 'scaleSeveral', scalings: samples }]);
+  const title = vscode.l10n.t('Scale {0} StatefulSets', sets.length);
+  const common = { target, known, action: vscode.l10n.t('Scale') };
+  const earlier = all.flatMap(({ set, earlier }): Scaling[] =>
+    earlier ? [{ set, replicas: earlier.replicas }] : [],
+  );
+  if (earlier.length > 0 && (await wantsEarlierCounts(title, all))) {
+    await confirmPlan(deps, {
+      ...common,
+      operation: { type: 'scaleSeveral', scalings: earlier },
+      message: (place) =>
+        vscode.l10n.t('Scale the stopped StatefulSets to their earlier counts in {0}?', place),
+      detail: `${earlierCountsText(all)}.`,
+    });
+    return;
+  }
+  const counts = all.map(({ set, current }) => `${set.name} ${current}`).join(', ');
+  const replicas = await askCount(title, vscode.l10n.t('Number of pods for each. Currently: {0}', counts));
+  const { steps } = await confirmPlan(deps, {
+    ...common,
+    operation: { type: 'scaleSeveral', scalings: sets.map((set) => ({ set, replicas })) },
+    message: (place) => vscode.l10n.t('Scale {0} StatefulSets to {1} in {2}?', sets.length, replicas, place),
+    selection: sets,
+  });
+  if (steps.length === 0)
+    void notify('information', vscode.l10n.t('All are already scaled to {0}.', replicas));
+}
+
+async function wantsEarlierCounts(title: string, all: readonly Counted[]): Promise<boolean> {
+  const choices = [
+    { label: vscode.l10n.t('Earlier Counts'), detail: earlierCountsText(all), isEarlier: true },
+    { label: vscode.l10n.t('One Number for All…'), isEarlier: false },
+  ];
+  return (await pick(choices, { title, placeHolder: vscode.l10n.t('Select the number of pods') })).isEarlier;
+}
+
+function earlierCountsText(all: readonly Counted[]): string {
+  const texts = all.map(({ set, current, earlier }) =>
+    earlier ? `${set.name}: ${earlierText(earlier)}` : vscode.l10n.t('{0} stays at {1}', set.name, current),
+  );
+  return texts.join('; ');
+}
+
+function earlierText({ replicas, source }: NonNullable<PodCounts['earlier']>): string {
+  return source === 'manifest'
+    ? vscode.l10n.t('{0}, as in the last applied manifest', replicas)
+    : vscode.l10n.t('{0}, judging by its volume claims', replicas);
+}
+
+async function askCount(title: string, prompt: string, proposal?: number): Promise<number> {
+  const text = await askText({
+    title,
+    prompt,
+    value: String(proposal ?? ''),
+    validate: (value) =>
+      /^\d{1,4}$/.test(value.trim()) ? undefined : vscode.l10n.t('Enter a number from 0 to 9999.'),
+  });
+  return Number(text);
 }

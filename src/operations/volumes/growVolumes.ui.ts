@@ -88,9 +88,10 @@ export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<vo
 function sizeProblem(size: string, current: string): string | undefined {
   const wanted = parseQuantity(size);
   if (!wanted) return vscode.l10n.t('Enter a size such as 20Gi.');
-  return wanted < (parseQuantity(current) ?? 0n)
-    ? vscode.l10n.t("Volumes can't shrink. Enter at least {0}.", current)
-    : undefined;
+  if (wanted >= (parseQuantity(current) ?? 0n)) return undefined;
+  return /^[\d.]+$/.test(size)
+    ? vscode.l10n.t('Add a unit, such as {0}Gi.', size)
+    : vscode.l10n.t("Volumes can't shrink. Enter at least {0}.", current);
 }
 
 /** @throws UserError if the set has no claim templates */

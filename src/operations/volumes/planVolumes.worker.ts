@@ -19,6 +19,7 @@ import { isHalfDone } from '../../plans/steps/recreateSet.worker.ts';
 import { retainsAll } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import type { OperationOf } from '../operation.ts';
+import { refusalByQuota, requested } from './growthQuota.worker.ts';
 import { immutablePart, recreation, resumedCreation, revisionRisks } from './planRecreation.worker.ts';
 
 type Claim = Json<V1PersistentVolumeClaim>;
@@ -45,6 +46,8 @@ export async function planGrow(snapshot: Snapshot, operation: OperationOf<'grow'
     .filter((item) => isClaim(item) && !item.isTerminating && isTemplateClaim(item.name, set, [template]))
     .filter(({ raw }) => requested(raw) < bytes(size) || !hasGrown(raw, bytes(size)))
     .sort((a, b) => compareNames(a.name, b.name));
+  const refusal = refusalByQuota(snapshot, claims, size);
+  if (refusal) return refusal;
   const steps: Step[] = [];
   for (const claim of claims) {
     const canonical = await tryResize(snapshot, claim, size);
@@ -58,10 +61,6 @@ export async function planGrow(snapshot: Snapshot, operation: OperationOf<'grow'
   );
   const step = recreation(snapshot, set, { volumeClaimTemplates });
   return { steps: [...steps, step], risks: revisionRisks(step) };
-}
-
-function requested({ spec }: Claim): bigint {
-  return bytes(spec?.resources?.requests?.storage);
 }
 
 /** Returns the size in canonical form. Adds the storage class to an error, because the server omits it. */

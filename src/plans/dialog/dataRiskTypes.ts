@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Basis } from '../../systems/dataLocation.ts';
+import type { VersionChange } from '../../systems/versionChange.ts';
 import { namesText, objectsText } from '../model/changeText.ts';
 import { defineRisk, type Names, type Objects, sentences } from './riskType.ts';
 
@@ -12,6 +13,14 @@ interface Loss extends Objects {
 interface Retention {
   readonly name: string;
   readonly policy: 'whenScaled' | 'whenDeleted' | 'revertedGrowth' | 'Delete' | 'Recycle';
+}
+
+interface NewVersion extends Omit<VersionChange, 'facts'> {
+  readonly namespace: string | undefined;
+  readonly set: string;
+  readonly title: string;
+  readonly upgradeTool: string | undefined;
+  readonly suggestsHold: boolean;
 }
 
 export const dataRiskTypes = {
@@ -30,15 +39,12 @@ export const dataRiskTypes = {
       l10n.t(
         "Volume claims will be deleted: {0}. Their data stays in released PersistentVolumes (reclaim policy Retain), which new pods won't use: {1}.",
         objectsText(objects),
-        namesText(
-          objects.flatMap(({ volume }) => volume ?? []),
-          3,
-        ),
+        volumesText(objects),
       ),
     brief: ({ objects }) =>
       objects.length === 1
-        ? l10n.t('The old data stays in a released PersistentVolume.')
-        : l10n.t('The old data stays in {0} released PersistentVolumes.', objects.length),
+        ? l10n.t('The old data stays in the released PersistentVolume {0}.', volumesText(objects))
+        : l10n.t('The old data stays in the released PersistentVolumes {0}.', volumesText(objects)),
   }),
   'volume-gone': defineRisk<Objects>({
     meaning: 'A Lost claim will be deleted',
@@ -224,6 +230,29 @@ export const dataRiskTypes = {
             name,
           ),
   }),
+  'database-version': defineRisk<NewVersion>({
+    meaning: 'The data of a known system meets another [release series](systems.md#versions)',
+    level: 'data',
+    headline: versionHeadline,
+    message: (change) => sentences(versionHeadline(change), versionAdvice(change)),
+  }),
+  'new-name': defineRisk<{ namespace: string | undefined; set: string; claims: Names; services: Names }>({
+    meaning: 'A new StatefulSet starts empty, while its selector matches the claims or pods of another name',
+    level: 'data',
+    headline: ({ set }) => l10n.t('{0} starts without the existing data.', set),
+    message: ({ set, claims, services }) =>
+      sentences(
+        l10n.t('{0} starts without the existing data.', set),
+        l10n.t(
+          "That stays in {0}, because a claim's name contains that of its StatefulSet.",
+          namesText(claims, 3),
+        ),
+        services.length === 1 &&
+          l10n.t('Service {0} will reach both the old and the empty pods.', namesText(services)),
+        services.length > 1 &&
+          l10n.t('Services {0} will reach both the old and the empty pods.', namesText(services, 3)),
+      ),
+  }),
   'data-unmounted': defineRisk<{ pods: Names; volumes: Names; isCertain: boolean }>({
     meaning: "A new mount, claim, data directory or first ordinal hides a pod's data from it",
     level: 'data',
@@ -248,6 +277,33 @@ export const dataRiskTypes = {
     },
   }),
 };
+
+function volumesText(claims: readonly { readonly volume?: string }[]): string {
+  const names = claims.flatMap(({ volume }) => volume ?? []);
+  return namesText(names, 3);
+}
+
+function versionHeadline({ set, title, from, to, isUpgrade }: NewVersion): string {
+  return isUpgrade
+    ? l10n.t('This upgrades {0} from {1} {2} to {3}.', set, title, from, to)
+    : l10n.t('This downgrades {0} from {1} {2} to {3}.', set, title, from, to);
+}
+
+function versionAdvice({ title, from, to, isUpgrade, upgradeTool, suggestsHold }: NewVersion): string {
+  if (!isUpgrade)
+    return l10n.t('{0} {1} may not read the data that {2} has written. Back it up first.', title, to, from);
+  if (upgradeTool !== undefined)
+    return l10n.t(
+      "{0} {1} can't use the existing data: a new major version needs a dump or {2}. Back up the data first.",
+      title,
+      to,
+      upgradeTool,
+    );
+  return sentences(
+    l10n.t('Back up the data first, because {0} {1} may not read it afterward.', title, from),
+    suggestsHold && l10n.t('To try one pod as a canary, use Hold Rollout before this change.'),
+  );
+}
 
 function lossText(loss: Loss): string {
   return sentences(

@@ -37,10 +37,10 @@ const sentences = {
     isOne
       ? l10n.t('The empty, unbound claim {0} is replaced.', names)
       : l10n.t('The empty, unbound claims {0} are replaced.', names),
-  retainVolumes: (_: string, isOne: boolean) =>
+  retainVolumes: (names: string, isOne: boolean) =>
     isOne
-      ? l10n.t('Kube Sets keeps the existing PersistentVolume by setting its reclaim policy to Retain.')
-      : l10n.t('Kube Sets keeps the existing PersistentVolumes by setting their reclaim policy to Retain.'),
+      ? l10n.t('Kube Sets keeps PersistentVolume {0} by setting its reclaim policy to Retain.', names)
+      : l10n.t('Kube Sets keeps PersistentVolumes {0} by setting their reclaim policy to Retain.', names),
   detachClaims: (names: string) => l10n.t('The claims are detached from {0} first.', names),
   addPartition: (names: string) =>
     l10n.t(

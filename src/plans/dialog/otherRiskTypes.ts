@@ -71,6 +71,12 @@ export const otherRiskTypes = {
         ? l10n.t('The update strategy of {0} is OnDelete: each pod is updated only after you delete it.', set)
         : l10n.t("{0} won't be updated: the partition is {1}.", objectsText(objects), partition),
   }),
+  'hold-stays': defineRisk<{ set: string }>({
+    meaning: 'A rollback leaves the partition as it is',
+    level: 'other',
+    message: ({ set }) =>
+      l10n.t('{0} stays on hold, also for its next change. Continue Rollout ends the hold.', set),
+  }),
   'config-in-use': defineRisk<Objects & { missing: readonly string[] }>({
     meaning: 'Workloads use the edited ConfigMap',
     level: 'other',

@@ -64,7 +64,7 @@ export function changeText(changes: readonly FieldChange[], most = MAX_CHANGES):
 
 /** Like {@link changeText}, but without paths, such as `image db:1 → db:2; variable MODE`. */
 export function shortChangeText(changes: readonly FieldChange[]): string {
-  return fieldsText(withWholeVariables(changes), MAX_SHORT_CHANGES, fieldName);
+  return fieldsText(shortChanges(changes), MAX_SHORT_CHANGES, fieldName);
 }
 
 /**
@@ -73,7 +73,7 @@ export function shortChangeText(changes: readonly FieldChange[]): string {
  */
 export function changeClause(changes: readonly FieldChange[], isShort = false): string {
   const [most, nameOf] = isShort ? [MAX_SHORT_CHANGES, fieldName] : [MAX_CHANGES, pathName];
-  const sorted = byRank(isShort ? withWholeVariables(changes) : changes);
+  const sorted = byRank(isShort ? shortChanges(changes) : changes);
   const all = sorted.map((change) => verbAndField(change, nameOf(change.path)));
   const [fields, hidden] = [all.slice(0, most), all.slice(most)];
   if (hidden[0]) {
@@ -106,13 +106,18 @@ function verbAndField(change: FieldChange, name: string): { verb: keyof typeof V
     : { verb: 'sets', text: l10n.t('{0} to {1}', name, to) };
 }
 
-/** A variable is one change, even if `valueFrom` replaces its `value`. */
-function withWholeVariables(changes: readonly FieldChange[]): readonly FieldChange[] {
-  const whole = changes.map((change) => {
+/**
+ * A variable is one change, even if `valueFrom` replaces its `value`. So is the same new value in several
+ * containers.
+ */
+function shortChanges(changes: readonly FieldChange[]): readonly FieldChange[] {
+  const whole = changes.map((change): FieldChange => {
     const variable = /^.*\.env\[[^\]]+\](?=\.)/.exec(change.path)?.[0];
     return variable ? { path: variable } : change;
   });
-  return [...new Map(whole.map((one) => [one.path, one])).values()];
+  const keyOf = ({ path, ...values }: FieldChange): string =>
+    JSON.stringify([path.replace(/\.(?:containers|initContainers)\[[^\]]+\]\./, '.'), values]);
+  return [...new Map(whole.map((one) => [keyOf(one), one])).values()];
 }
 
 function byRank(changes: readonly FieldChange[]): readonly FieldChange[] {

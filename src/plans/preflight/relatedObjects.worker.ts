@@ -1,5 +1,6 @@
 import type { OperatorState } from '../dialog/managerRiskTypes.ts';
-import type { SimulatedObject } from '../model/item.ts';
+import { namespacesOfRenamedSets } from '../risks/newNameRisks.ts';
+import { type SimulatedObject, types } from '../model/item.ts';
 import { claimsIn, findExternalDeletions } from '../risks/external/externalDeletions.ts';
 import { changedResources, isGitOps } from '../risks/external/ownership.ts';
 import { podsLeavingHostPaths } from '../risks/localDataRisks.ts';
@@ -17,9 +18,11 @@ import { inParallel, type Snapshot } from './snapshot.worker.ts';
  */
 export async function readRelatedObjects(snapshot: Snapshot, change: Future): Promise<RelatedObjects> {
   const changed = changedResources(change);
+  const services = namespacesOfRenamedSets(change).map((namespace) => ({ type: types.Service, namespace }));
+  const lists = [...neighborsToRead(change), ...services];
   const [operators, neighbors] = await Promise.all([
     readOperators(snapshot, change),
-    Promise.all(neighborsToRead(change).map(({ type, namespace }) => snapshot.list(type, namespace))),
+    Promise.all(lists.map(({ type, namespace }) => snapshot.list(type, namespace))),
     podsLeavingHostPaths(change).length > 0 && snapshot.loadNodes(),
     inParallel(changed, ({ namespace = '' }) => snapshot.loadOwnersOfClaims(namespace)),
     [...changed, ...change.model.deleted({ exceptTerminating: true })].some(isGitOps) &&

@@ -1,9 +1,13 @@
+import type { V1HorizontalPodAutoscaler } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
+import type { Json } from '../../kube/api/types.ts';
 import { detectManager, type Manager, managerText } from '../../state/objects/managers.ts';
 import type { Managed } from '../dialog/managerRiskTypes.ts';
 import { sentences } from '../dialog/riskType.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
-import { type AnySet, isSet, nameKey, type SimulatedObject } from '../model/item.ts';
+import type { Effect } from '../model/consequences.ts';
+import { affects } from '../model/diff.ts';
+import { type AnySet, hasType, isSet, nameKey, type SimulatedObject, types } from '../model/item.ts';
 import type { Model, ObjectChange } from '../model/model.ts';
 import { deletesClaims } from '../model/sets.ts';
 import type { Future } from '../simulation/future.ts';
@@ -106,4 +110,16 @@ function changeAdvice({ kind, replicasField }: Manager, growth: number): string 
   return growth !== 0 && replicasField !== undefined
     ? l10n.t('Its operator would revert this change. Set {0} of the {1} instead.', replicasField, kind)
     : l10n.t('Its operator would revert this change. Change the {0} instead.', kind);
+}
+
+export function* autoscalers({ effects, model }: Forecast): Iterable<Risk> {
+  const scaledSets = effects.filter(({ changes = [] }) => affects(changes, 'spec', 'replicas'));
+  for (const autoscaler of [...model.items.values()].filter((item) => hasType(item, types.Autoscaler))) {
+    const target = (autoscaler.raw as Json<V1HorizontalPodAutoscaler>).spec?.scaleTargetRef;
+    const isTarget = ({ kind, namespace, name }: Effect): boolean =>
+      namespace === autoscaler.namespace && kind === target?.kind && name === target.name;
+    if (!scaledSets.some(isTarget)) continue;
+    const isKeda = autoscaler.owners.some(({ kind }) => kind === 'ScaledObject');
+    yield { code: 'autoscaler', name: autoscaler.name, isKeda };
+  }
 }

@@ -155,6 +155,10 @@ function matches(selector: Labels, labels: Labels): boolean {
   return entries.length > 0 && entries.every(([key, value]) => labels[key] === value);
 }
 
+export function isSelectedBy(service: SimulatedObject, labels: Labels): boolean {
+  return matches(selectorOf(service), labels);
+}
+
 /** Finds the Services that stop selecting pods, because labels or their selector change. */
 export function* lostEndpoints({ model, related }: Forecast): Iterable<Risk> {
   const isService = (item: SimulatedObject): boolean => hasType(item, types.Service);

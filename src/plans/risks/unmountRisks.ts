@@ -1,6 +1,8 @@
 import { claimName } from '../../domain/names.ts';
 import { findConfigMaps } from '../../state/needs/references.ts';
-import { isPersistent } from '../../systems/mounts.ts';
+import { isSameJson } from '../../base/json.ts';
+import { findVersionChange } from '../../systems/versionChange.ts';
+import { isPersistent, type Mount } from '../../systems/mounts.ts';
 import type { ContainerStorage } from '../../systems/podStorage.ts';
 import { dataDirectoryKeys, directorySettings, unmountedData } from '../../systems/unmountedData.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
@@ -30,7 +32,11 @@ export function* unmountedVolumes({ model, rollouts }: Future): Iterable<Risk> {
   );
   for (const group of [...rollouts.map((rollout) => [...replacements(rollout)]), others]) {
     const found = group
-      .flatMap(({ pod, before, after }) => unmountedData(before, after).map((data) => ({ pod, ...data })))
+      .flatMap(({ pod, before, after }) =>
+        unmountedData(before, after)
+          .filter(({ mount }) => !followsVersion(mount, before, after))
+          .map((data) => ({ pod, ...data })),
+      )
       .filter(({ pod, mount }) => mount.storage !== 'claim' || existed(model, pod.namespace, mount.source));
     if (found.length === 0) continue;
     const pods = [...new Set(found.map(({ pod }) => pod.name))];
@@ -40,6 +46,14 @@ export function* unmountedVolumes({ model, rollouts }: Future): Iterable<Risk> {
     const isCertain = found.every((data) => data.isCertain);
     yield { code: 'data-unmounted', pods, volumes: [...new Set(volumes)], isCertain };
   }
+}
+
+/** Since PostgreSQL 18, each major version has a directory of its own. `versionChanges` reports that. */
+function followsVersion(mount: Mount, before: Replacement['before'], after: Replacement['after']): boolean {
+  const old = before.find(({ data }) => data?.mount === mount);
+  const next = after.find(({ name }) => name === old?.name);
+  if (!old || !next || !findVersionChange(old.image, next.image)) return false;
+  return isSameJson(old.paths, next.paths) && isSameJson(mount, next.data?.mount);
 }
 
 /** A changed template counts for all pods, even if OnDelete, a partition or zero replicas defer it. */

@@ -26,6 +26,7 @@ const OF_CLAIM: readonly CauseCode[] = [
   'provisioning-failed',
   'provisioning-quota',
   'no-matching-volume',
+  'volume-mismatch',
   'storage-capacity',
   'claim-unbound',
 ];

@@ -39,6 +39,7 @@ import { latestReason, minutesText, type PodSources, sinceText } from './sources
 import { startReasons } from './startReasons.ts';
 import { withMistake } from './symptoms.ts';
 import { causeTypes } from './table.ts';
+import { withVolumeMismatch } from './volumeMismatches.ts';
 import { withFirstStart, withLogReason } from './waitReasons.ts';
 
 /** Returns whether the pod was scheduled or became Ready since the warning. Times are whole seconds. */
@@ -252,10 +253,15 @@ function causes(
   sources: PodSources,
   now: number,
 ): readonly Reason[] {
-  if (state === 'pending') return withOutdatedObject(pod, pendingReasons(pod, sources, now), sources);
+  if (state === 'pending')
+    return withOutdatedObject(
+      pod,
+      withVolumeMismatch(pod, pendingReasons(pod, sources, now), sources),
+      sources,
+    );
   const node = nodeReasons(pod, sources);
   const evidence = observePod(pod, sources);
-  const own = reasons.flatMap((reason) => explainContainer(reason, evidence));
+  const own = withRemediesFirst(reasons.map((reason) => explainContainer(reason, evidence)));
   const probe = (pattern: RegExp): readonly Reason[] =>
     latestReason(evidence.warnings, (event) => isProbeResult(event) && pattern.test(event.message));
   const settling = reasons.find((reason) => reason.type === 'settling');
@@ -275,6 +281,14 @@ function causes(
         ? [...node, ...own, ...probe(/^Readiness/)]
         : [...node, ...probe(/^(?!Liveness)/), ...own];
   }
+}
+
+/** Takes the reasons of each container. One that fails for no known reason often depends on another. */
+function withRemediesFirst(containers: readonly (readonly Reason[])[]): readonly Reason[] {
+  const haveExited = containers.length > 1 && containers.every(hasExited);
+  const rank = ([first]: readonly Reason[]): number =>
+    Number(!first || lookUpCause(first).hasNoRemedy === true);
+  return (haveExited ? containers.toSorted((a, b) => rank(a) - rank(b)) : containers).flat();
 }
 
 const hasExited = (reasons: readonly Reason[]): boolean =>

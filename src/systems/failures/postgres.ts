@@ -2,6 +2,18 @@ import * as l10n from '@vscode/l10n';
 import type { KnownFailure } from './knownFailure.ts';
 
 export const postgresFailures = {
+  'postgres-unused-mount': {
+    // The image adds this remark only if it has found no data.
+    endedLog: [
+      /(?<=appears to be PostgreSQL data in:\s{1,20})\/var\/lib\/postgresql\/data \(unused mount\/volume\)/,
+    ],
+    summary: () => l10n.t('Wrong mount path for PostgreSQL 18+'),
+    remedy: () =>
+      l10n.t(
+        'Mount the volume at /var/lib/postgresql: it has no data at the old path. Only if another pod of this workload has data there, go back to the image that wrote it instead.',
+      ),
+    source: 'https://github.com/docker-library/postgres/pull/1259',
+  },
   'postgres-mount-path': {
     endedLog: [/there appears to be PostgreSQL data in:/],
     summary: () => l10n.t('Volume is set up for an older PostgreSQL'),

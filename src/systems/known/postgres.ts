@@ -35,6 +35,7 @@ export const postgres: SystemDefinition = {
         '12': '2024-11-21',
         '13': '2025-11-13',
       },
+      findVersion,
       releaseLine: (version) => version.slice(0, version[0] === 9 ? 2 : 1).join('.'),
       uid: 999,
       gid: 999,
@@ -74,7 +75,7 @@ export const postgres: SystemDefinition = {
   },
   keepsFirstPassword: true,
   // initdb 18: "It contains a lost+found directory, perhaps due to it being a mount point."
-  data: { failsOnLostAndFound: () => true },
+  data: { failsOnLostAndFound: () => true, upgradeTool: 'pg_upgrade' },
   // Only Bitnami's image has a setting for replication.
   members: { joinedBy: /_REPLICATION_MODE=/, ignoreVariables: true, areSingleByDefault: true },
   // `postgres --describe-config`
@@ -86,14 +87,26 @@ export const postgres: SystemDefinition = {
   },
 };
 
+/** Most tags of extensions start with the extension's own version, such as `2.17.2-pg16`. */
+function findVersion(image: string): readonly number[] | undefined {
+  const ofExtension = majorOfExtension(image);
+  if (ofExtension !== undefined) return [ofExtension];
+  return imageName(image).startsWith('post') ? parseImageVersion(image) : undefined;
+}
+
+function majorOfExtension(image: string): number | undefined {
+  const major = /\bpg(\d+)/.exec(parseImageReference(image).tag ?? '')?.[1];
+  return major === undefined ? undefined : Number(major);
+}
+
 /**
  * Returns the major version, unless a digest or an unknown tag hides it. Extensions use `0.8.0-pg17`. The
  * tags of other rebuilds, including `latest`, are their own.
  */
 export function postgresMajor(image: string): number | undefined {
-  const { repository, tag = '' } = parseImageReference(image);
-  const ofExtension = /\bpg(\d+)/.exec(tag)?.[1];
-  if (ofExtension !== undefined) return Number(ofExtension);
+  const { repository } = parseImageReference(image);
+  const ofExtension = majorOfExtension(image);
+  if (ofExtension !== undefined) return ofExtension;
   const isOfficial = repository.endsWith('/library/postgres');
   if (isOfficial && isLatest(image)) return LATEST_MAJOR;
   const [major] = parseImageVersion(image) ?? [];

@@ -10,7 +10,7 @@ import { managerText } from '../../state/objects/managers.ts';
 import type { Node, Pod, SetObject } from '../../state/objects/objects.ts';
 import { setKinds } from '../../state/objects/refs.ts';
 import { serverVersion } from '../../state/session/lookupRequests.ts';
-import type { SecretMask } from '../../state/session/secretMask.ts';
+import type { SecretMask } from '../../state/evidence/secretMask.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { LiveFinding } from '../../state/session/setFindings.ts';
 import type { Explanation } from '../rows/explanations.ts';

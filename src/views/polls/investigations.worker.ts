@@ -2,7 +2,7 @@ import { DisposableStore } from '../../base/disposable.ts';
 import { memo } from '../../base/memo.ts';
 import { Throttle } from '../../base/timers.ts';
 import { needsEvidence } from '../../state/causes/podReasons.ts';
-import { Investigator } from '../../state/session/investigator.ts';
+import { Investigator } from '../../state/evidence/investigator.ts';
 import { isMember, isSetRow, type PodRow, type Row, type SetRow } from '../rows/rows.ts';
 import { Poller, type Target } from './poller.worker.ts';
 import type { ExpandedRow, PollContext, RowPoll, Screen } from './rowPoll.worker.ts';

@@ -135,6 +135,8 @@ export interface StatefulSetRow extends SetRowBase {
   readonly blocked?: { readonly pod: string; readonly by: RolloutBlocker; readonly starting: boolean };
   /** Whether the partition excludes some pods from the update. */
   readonly held: boolean;
+  /** Set if the partition keeps an update from some pods. */
+  readonly holdsUpdate?: true;
   readonly hasClaims?: true;
   readonly needsMajority?: true;
 }

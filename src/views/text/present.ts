@@ -301,12 +301,15 @@ function nearText({ usage }: SetRow): string {
 
 /** For example `1/3 updated`. */
 export function progressText(row: SetRow): string {
-  const updated = row.rolling ? l10n.t('{0}/{1} updated', row.updated, expectedPodCount(row)) : '';
+  const isOnHold = row.type === 'statefulset' && row.holdsUpdate === true;
+  const updated =
+    row.rolling || isOnHold ? l10n.t('{0}/{1} updated', row.updated, expectedPodCount(row)) : '';
   return join(
     pendingUpdate(row)?.summary,
     row.deleting ? l10n.t('being deleted') : '',
-    row.type === 'statefulset' && row.held ? l10n.t('rollout on hold') : '',
-    updated || row.deleting || isWaiting(row) ? updated : startText(row.unready),
+    updated,
+    isOnHold ? l10n.t('rollout on hold') : '',
+    row.rolling || row.deleting || isWaiting(row) ? '' : startText(row.unready),
     row.settling ? l10n.t('{0} not available yet', row.settling) : '',
     row.type === 'daemonset' && row.excluded > 0 ? l10n.t('{0} excluded', row.excluded) : '',
   );

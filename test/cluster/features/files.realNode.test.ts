@@ -164,24 +164,28 @@ describe('the files of volumes on a real node', { skip }, () => {
     const localPath = `${localFolder}.upload`;
     await writeFile(localPath, '');
     await truncate(localPath, 256 << 20);
-    const base = { id: '', volume, localFolder, localPath, allowsInUse: true, replaces: 'none' };
+    const source = { type: 'entries', localPaths: [localPath] } as const;
+    const base = { id: '', volume, localFolder, source, allowsInUse: true, replaced: [] };
     const transfers = [
       [fileRequests.download, '/big'],
       [fileRequests.download, '/big/file'],
-      [fileRequests.upload, '/big/new'],
+      [fileRequests.upload, '/big'],
     ] as const;
     for (const [request, path] of transfers) {
       for (const code of ['unreachable', 'cancelled']) {
-        const source = new CancellationTokenSource();
+        const cancellation = new CancellationTokenSource();
         const subscription = behind.client.on(fileProgress, () => {
           subscription.dispose();
-          if (code === 'cancelled') source.cancel();
+          if (code === 'cancelled') cancellation.cancel();
           else proxy.network.reset();
         });
         const params = { ...base, path };
-        await assert.rejects(behind.client.request<typeof params, unknown>(request, params, source.token), {
-          code,
-        });
+        await assert.rejects(
+          behind.client.request<typeof params, unknown>(request, params, cancellation.token),
+          {
+            code,
+          },
+        );
       }
     }
     const becomesReadOnly = newWorker();
@@ -190,7 +194,7 @@ describe('the files of volumes on a real node', { skip }, () => {
       becomesReadOnly.settings = { ...becomesReadOnly.settings, readOnlyContexts: ['*'] };
       void becomesReadOnly.client.configure();
     });
-    const upload = { ...base, volume: await open('data-db-0'), path: '/big/new' };
+    const upload = { ...base, volume: await open('data-db-0'), path: '/big' };
     await assert.rejects(becomesReadOnly.client.request(fileRequests.upload, upload), /is read-only/);
     assert.deepEqual(await readdir(localFolder), []);
     await untilPasses(async () => assert.equal(await exec('db-0', 'ls -A /data/big'), 'file\n'));

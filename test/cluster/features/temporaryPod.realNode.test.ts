@@ -123,7 +123,8 @@ describe('the temporary pod of Browse Files on a real node', { skip, concurrency
     const sender = new TestWorker({ kubeconfig: [proxy.kubeconfig] });
     t.after(() => sender.dispose());
     sender.client.on(fileProgress, () => proxy.network.hold('all', ['up']));
-    const upload = { id: '', path: '/private/dump', localPath, allowsInUse: false, replaces: 'none' };
+    const source = { type: 'entries', localPaths: [localPath] } as const;
+    const upload = { id: '', path: '/private', source, allowsInUse: false, replaced: [] };
     const uploading = sender.client.request(fileRequests.upload, {
       ...upload,
       volume: await testVolume(sender, namespace, volume.name),

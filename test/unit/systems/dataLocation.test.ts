@@ -828,7 +828,6 @@ describe('a changed template', () => {
       ],
       'sets PGDATA': [postgres, { ...postgres, ...env('PGDATA', `${PG}/data/pg`) }],
       'sets a flag': [mongo, { ...mongo, ...args('--dbpath', '/data/db/new') }],
-      'upgrades to PostgreSQL 18': [postgres, container('postgres:18', `data:${PG}`)],
       'switches to Bitnami': [mongo, container('bitnami/mongodb:8', 'data:/bitnami/mongodb')],
       'leaves the mount only to a sidecar': [
         [mongo, sidecar],
@@ -854,6 +853,11 @@ describe('a changed template', () => {
       'takes PGDATA from another key': [fromKey('x'), fromKey('y')],
       'switches to an unknown image': [postgres, { ...postgres, image: 'rhel9/postgresql-16' }],
       'adds a flag': [plain, app('data:/data', args('--storage.path=/other'))],
+    },
+    'database-version,data-unmounted': {
+      'upgrades to PostgreSQL 18': [postgres, container('postgres:18', `data:${PG}`)],
+    },
+    'database-version,data-unmounted?': {
       'upgrades a copy of PostgreSQL': [
         { ...postgres, image: 'example.org/postgres:17' },
         { ...postgres, image: 'example.org/postgres:18' },

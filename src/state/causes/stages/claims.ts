@@ -2,11 +2,18 @@ import * as l10n from '@vscode/l10n';
 import { anyOf } from '../../../base/patterns.ts';
 import { defineCause, from, type Stage, wait } from '../causeType.ts';
 
+function editVolume({ volume }: { readonly volume: string }) {
+  return { kind: 'PersistentVolume', name: volume, verb: 'edit persistentvolume', args: [volume] };
+}
+
 export const claims = {
   'storage-class-missing': defineCause<{ name: string }>({
     messages: from('claim', /storageclass\.storage\.k8s\.io "(?<name>[^"]+)" not found/),
     summary: ({ name }) => l10n.t('Storage class "{0}" not found', name),
-    remedy: () => l10n.t('Create the storage class, or choose one that exists.'),
+    remedy: () =>
+      l10n.t(
+        "Create the storage class. Or choose one that exists, unless a Released volume has this pod's data.",
+      ),
     fix: 'storageClass',
     scope: 'cluster',
     responsibleObject: () => ({ kind: 'StorageClass', verb: 'get storageclasses' }),
@@ -50,6 +57,44 @@ export const claims = {
         "Create a PersistentVolume with the claim's class, size and access mode. Only if a Released one has this pod's own data, remove its claimRef instead.",
       ),
   },
+  'own-volume-released': defineCause<{ volume: string }>({
+    summary: ({ volume }) => l10n.t('Earlier volume is Released: {0}', volume),
+    remedy: ({ volume }) =>
+      l10n.t(
+        'To start with the data in {0}, remove only the uid from its claimRef. Any other volume starts the pod without that data.',
+        volume,
+      ),
+    responsibleObject: editVolume,
+  }),
+  'other-volume-released': defineCause<{ volume: string; claimRef: string }>({
+    summary: ({ volume }) => l10n.t("Another claim's volume is Released: {0}", volume),
+    remedy: ({ claimRef }) =>
+      l10n.t(
+        "Only if this pod should get the data of {0}: remove the volume's claimRef. Otherwise, create another PersistentVolume for the claim.",
+        claimRef,
+      ),
+    responsibleObject: editVolume,
+  }),
+  'volume-taken': defineCause<{ volume: string; claimRef: string }>({
+    summary: ({ volume }) => l10n.t('Volume belongs to another claim: {0}', volume),
+    remedy: ({ claimRef }) =>
+      l10n.t(
+        'A volume can have only one claim, and this one has {0}. Re-create the pending claim with another volumeName, or without one.',
+        claimRef,
+      ),
+  }),
+  'volume-mismatch': defineCause<{ volume: string; field: string }>({
+    summary: ({ volume, field }) =>
+      field === 'capacity'
+        ? l10n.t('Volume is too small: {0}', volume)
+        : l10n.t("Volume's {0} doesn't match: {1}", field, volume),
+    remedy: ({ field }) =>
+      l10n.t(
+        'Correct {0} in the PersistentVolume if its storage allows that, or create one that fits the claim.',
+        field,
+      ),
+    responsibleObject: editVolume,
+  }),
   provisioning: defineCause<{ claim: string }>({
     summary: ({ claim }) => l10n.t('Waiting for volume {0}', claim),
     remedy: wait,

@@ -28,16 +28,18 @@ test('Enter downloads a file instead of deleting it', async () => {
 
 test('only Cancel declines a change, and Enter loses no file', async (t) => {
   t.mock.method(window, 'showOpenDialog', () => Promise.resolve([new Uri('/home/a')]));
-  const buttonsOf = async (command: typeof uploadFiles, entries: readonly object[] = []) => {
+  const buttonsOf = async (command: typeof uploadFiles, replaced: readonly string[] = []) => {
+    const preview = { fileCount: 1, size: 1, replaced, kept: [], skipped: [] };
     const use = { usedBy: { pod: { name: 'db-0' } } };
-    const request = (type: unknown) => Promise.resolve(type === fileRequests.list ? entries : use);
+    const request = (type: unknown) => Promise.resolve(type === fileRequests.previewUpload ? preview : use);
     const node = { open: { volume: { name: 'data' } }, path: '/b', entry: { type: 'link' } };
-    fake.reset();
-    await assert.rejects(command({ worker: { request } } as never, node), { code: 'cancelled' });
+    fake.reset(...(command === uploadFiles ? ['Files…'] : []));
+    const worker = { request, on: () => ({ dispose() {} }) };
+    await assert.rejects(command({ worker } as never, node), { code: 'cancelled' });
     return fake.buttons[0];
   };
   assert.deepEqual(await buttonsOf(uploadFiles), ['Upload']);
-  assert.deepEqual(await buttonsOf(uploadFiles, [{ name: 'a' }]), ['Download Folder', 'Upload and Replace']);
+  assert.deepEqual(await buttonsOf(uploadFiles, ['a']), ['Download Folder', 'Upload and Replace']);
   assert.deepEqual(await buttonsOf(deleteFile), ['Download Folder', 'Delete']);
   assert.deepEqual(await buttonsOf(allowFileChanges), ['Allow Changes']);
 });
@@ -50,4 +52,22 @@ test('asks for the row that VS Code has lost while it reloaded the view', async 
   fake.reset('b');
   await assert.rejects(deleteFile(deps as never, undefined), { code: 'cancelled' });
   assert.match(JSON.stringify(fake.shown), /Select the row that you clicked.*Permanently delete \/b /);
+});
+
+test('deletes several selected entries of one volume after one dialog', async () => {
+  const removed: string[] = [];
+  const request = (type: unknown, { path }: { path: string }) =>
+    Promise.resolve(type === fileRequests.remove ? removed.push(path) : {});
+  const deps = { worker: { request }, files: () => Promise.resolve({ refresh() {} }) } as never;
+  const open = { volume: { name: 'data' } };
+  const nodes = ['/a', '/a/inner', '/ab'].map((path) => ({ open, path, entry: { type: 'folder' } }));
+  fake.reset('Delete');
+  await deleteFile(deps, nodes[1], nodes);
+  assert.deepEqual(fake.buttons, [['Download Volume', 'Delete']]);
+  for (const other of [
+    { open, path: '' },
+    { ...nodes[0], open: { volume: { name: 'other' } } },
+  ])
+    await assert.rejects(deleteFile(deps, nodes[0], [...nodes, other]), /of one volume/);
+  assert.deepEqual(removed, ['/a', '/ab']);
 });

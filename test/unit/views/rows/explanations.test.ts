@@ -4,7 +4,7 @@ import { logTail } from '../../../../src/state/causes/logTail.ts';
 import { containerChecks } from '../../../../src/state/objects/containerChecks.ts';
 import type { PodEvidence, TemplateHistory } from '../../../../src/state/objects/podEvidence.ts';
 import type { Node, Pod, SetObject, Warning } from '../../../../src/state/objects/objects.ts';
-import { mentionedSet } from '../../../../src/state/session/mentionedSets.ts';
+import { mentionedSet } from '../../../../src/state/evidence/mentionedSets.ts';
 import type { Store } from '../../../../src/state/store/store.ts';
 import { findSuspects } from '../../../../src/views/polls/investigations.worker.ts';
 import { explainSet } from '../../../../src/views/rows/explanations.ts';

@@ -15,7 +15,7 @@ import { changeMessages, type MessageChange, withoutProgramOutput } from '../obj
 import { trimPodMasking } from '../objects/trim.ts';
 import type { StoreView } from '../store/storeView.ts';
 import { Investigator } from './investigator.ts';
-import type { Session } from './session.ts';
+import type { Session } from '../session/session.ts';
 
 /** The time (ms) for reading a pod or a Secret. */
 const TIMEOUT_MS = 5_000;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SecretMask } from '../../../../src/state/session/secretMask.ts';
+import { SecretMask } from '../../../../src/state/evidence/secretMask.ts';
 import type { StoreView } from '../../../../src/state/store/storeView.ts';
 import { CrashingSet, PASSWORD } from '../../../support/crashingSet.ts';
 

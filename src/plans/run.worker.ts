@@ -13,8 +13,8 @@ import type { DescribedEffect, Failure, Plan, Progress, StepResults } from './pl
 import { assess, type RunnablePlan } from './plan.worker.ts';
 import { withDataReads } from './preflight/dataReads.worker.ts';
 import { inParallel, Snapshot } from './preflight/snapshot.worker.ts';
-import type { Forecast } from './risks/prediction.ts';
 import { claimsInUse } from './risks/claimRisks.ts';
+import type { Forecast } from './risks/prediction.ts';
 import { runConcurrently } from './runConcurrently.worker.ts';
 import { deletesClaimOrData } from './simulation/dataAtStake.ts';
 import { FATAL } from './steps/helpers/clientSideApply.worker.ts';

@@ -59,7 +59,7 @@ export interface ImageDefinition extends ImageTraits {
    * line. Lines that had a release after their announced date aren't listed.
    */
   readonly endOfLife?: Readonly<Record<string, string>>;
-  /** Returns the system's version, if some tags start with another number. */
+  /** Returns the system's version, if some tags don't start with it. */
   readonly findVersion?: (image: string) => readonly number[] | undefined;
   /** Returns the release line of a version. By default, it has the first two numbers. */
   readonly releaseLine?: (version: readonly number[]) => string;

@@ -112,7 +112,10 @@ function folderDownload(deps: FilesDeps, open: OpenVolume, path: string): Change
 export async function deleteFile(deps: FilesDeps, clicked?: unknown, selected?: unknown): Promise<void> {
   const node = await nodeOf(deps, clicked, 'folder', 'file', 'link', 'special');
   const { open } = node;
-  const paths = outermostPaths(node, Array.isArray(selected) ? (selected as FileNode[]) : []);
+  const paths = outermostPaths(
+    node,
+    node === clicked && Array.isArray(selected) ? (selected as FileNode[]) : [],
+  );
   await deps.worker.request(fileRequests.assertWritable, open.volume);
   const names = shortListText(paths);
   const confirmed = await confirmChange(deps, open.volume, {

@@ -198,9 +198,9 @@ mv -f "$new" "$4"`,
     { hasInput: true },
   ),
 
-  // Receives an archive of $5 blocks, with the files in `tree`, and the lists that uploadArchive.worker.ts makes.
-  // Like `write`, it replaces nothing before the copy is checked and a line has arrived. It then only renames.
-  // The lists let one program handle thousands of files.
+  // Receives the $5 blocks of uploadArchive.worker.ts, whose lists let one program handle thousands of files.
+  // Like `write`, it replaces nothing before the copy is checked and a line has arrived. Then it only
+  // renames.
   upload: withTrailer(
     `
 target=$PWD
@@ -229,10 +229,12 @@ cd "$target" && each "$new/merged" sh -c '
 cd "$tree" || exit
 [ "$(each ../files cat | md5sum)" = "$(cat ../checksum)  -" ] || exit ${exitCodes.incomplete}
 each ../folders mkdir -p || exit
-for list in ../owner-*; do each "$list" chown -h "\${list#*-}" || exit ${exitCodes.owner}; done
+for list in ../owner-*; do
+  [ "\${list#*-}" = "$(stat -c %u:%g .)" ] || each "$list" chown -h "\${list#*-}" || exit ${exitCodes.owner}
+done
 for list in ../mode-*; do each "$list" chmod "\${list#*-}" || exit; done
 [ "$(stat -c %u .)" != 0 ] || for list in ../heir-*; do each "$list" chown -hR "\${list#*-}"; done
-sync -f . || exit
+sync -f . 2>/dev/null || sync || exit
 echo >&3
 echo
 read -r line || exit

@@ -78,6 +78,6 @@ function changedMeanwhile(path: string): UserError {
 function withOutcome(error: UserError, isCommitted: boolean): UserError {
   const message = isCommitted
     ? l10n.t('{0} The upload may be incomplete: each file is either the old or the new one.', error.message)
-    : l10n.t('{0} The upload was stopped, and no file was changed.', error.message);
+    : l10n.t('{0} The upload changed no file.', error.message);
   return new UserError({ ...error.toData(), message }, { cause: error });
 }

@@ -56,7 +56,7 @@ function nameLists(
   );
 }
 
-/** Returns the most bytes that a file takes in the archive. A long or non-ASCII name can need a pax header. */
+/** Returns the most bytes that a file takes. A long or non-ASCII name can need a pax header. */
 function maxLength(name: string, size: number): number {
   const withHeader = (length: number): number => TAR_BLOCK + Math.ceil(length / TAR_BLOCK) * TAR_BLOCK;
   const pax = /^[ -~]{1,100}$/.test(name) ? 0 : withHeader(Buffer.byteLength(`65536 path=${name}\n`));
@@ -68,12 +68,12 @@ async function fill(
   files: readonly LocalEntry[],
   lists: ReadonlyMap<string, Buffer>,
 ): Promise<void> {
-  const add = (name: string, content: Buffer): Promise<void> =>
+  const add = (name: string, content: Buffer, mode = 0o600): Promise<void> =>
     new Promise((resolve, reject) => {
-      pack.entry({ name }, content, (error) => (error ? reject(error) : resolve())).on('error', reject);
+      pack.entry({ name, mode }, content, (error) => (error ? reject(error) : resolve())).on('error', reject);
     });
   const hash = createHash('md5');
-  for (const { name, localPath, size } of files) {
+  for (const { name, localPath, size, mode = 0o600 } of files) {
     if (size >= BUFFER_BYTES) {
       const chunks = withLength(
         createReadStream(localPath, { highWaterMark: BUFFER_BYTES }),
@@ -82,7 +82,7 @@ async function fill(
       );
       await pipeline(
         hashed(chunks, hash),
-        pack.entry({ name: `tree/${name}`, size }) as unknown as NodeJS.WritableStream,
+        pack.entry({ name: `tree/${name}`, size, mode }) as unknown as NodeJS.WritableStream,
       );
       continue;
     }
@@ -90,7 +90,7 @@ async function fill(
     const content = readFileSync(localPath);
     if (content.length !== size) throw damaged(localPath);
     hash.update(content);
-    await add(`tree/${name}`, content);
+    await add(`tree/${name}`, content, mode);
   }
   for (const [name, content] of lists) await add(name, content);
   await add('checksum', Buffer.from(hash.digest('hex')));

@@ -20,6 +20,8 @@ import type { Access } from './runScript.worker.ts';
 export interface LocalEntry extends Pick<Entry, 'name' | 'size'> {
   readonly type: 'file' | 'folder';
   readonly localPath: string;
+  /** A download is private, and so is its copy. Some programs reject a key that others can read. */
+  readonly mode?: number;
 }
 
 export interface LocalTree {
@@ -56,7 +58,8 @@ export async function readLocalTree(
   ): Promise<void> => {
     const name = prefix + unescapeLinks(basename(localPath));
     if (kind.isFile()) {
-      entries.push({ name, localPath, type: 'file', size: statSync(localPath).size });
+      const { size, mode } = statSync(localPath);
+      entries.push({ name, localPath, type: 'file', size, mode: mode & 0o755 });
     } else if (kind.isDirectory()) {
       entries.push({ name, localPath, type: 'folder', size: 0 });
       await addContents(localPath, `${name}/`);
@@ -66,7 +69,9 @@ export async function readLocalTree(
   };
   for (const localPath of localPaths)
     await (type === 'contents' ? addContents(localPath, '') : add(localPath, '', await stat(localPath)));
-  return { entries, skipped };
+  // The volume has its own lost+found, which often only root can open. An empty one restores nothing.
+  const hasFinds = entries.some(({ name }) => name.startsWith('lost+found/'));
+  return { entries: entries.filter(({ name }) => hasFinds || name !== 'lost+found'), skipped };
 }
 
 /**

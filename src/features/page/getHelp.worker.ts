@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { maskCredentials } from '../../base/mask.ts';
-import type { SetObject } from '../../state/objects/objects.ts';
 import { SecretMask } from '../../state/evidence/secretMask.ts';
+import type { SetObject } from '../../state/objects/objects.ts';
 import { readFindings } from '../../state/session/setFindings.ts';
 import { systemFacts } from '../../systems/images.ts';
 import {

@@ -13,7 +13,7 @@ export function requested({ spec }: Json<V1PersistentVolumeClaim>): bigint {
   return bytes(spec?.resources?.requests?.storage);
 }
 
-/** Refuses a size that the quotas don't allow for all claims together, and names the largest one that fits. */
+/** Refuses a size that the quotas don't allow for all claims together, and names the largest that fits. */
 export function refusalByQuota(
   snapshot: Snapshot,
   claims: readonly SimulatedObject[],

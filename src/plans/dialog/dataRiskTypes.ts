@@ -244,13 +244,24 @@ export const dataRiskTypes = {
       sentences(
         l10n.t('{0} starts without the existing data.', set),
         l10n.t(
-          "That stays in {0}, because a claim's name contains that of its StatefulSet.",
+          'The data stays in {0}, because claims are named after their StatefulSet.',
           namesText(claims, 3),
         ),
         services.length === 1 &&
           l10n.t('Service {0} will reach both the old and the empty pods.', namesText(services)),
         services.length > 1 &&
           l10n.t('Services {0} will reach both the old and the empty pods.', namesText(services, 3)),
+      ),
+  }),
+  'earlier-volume': defineRisk<{ claims: Names; volumes: Names }>({
+    meaning: 'A pending claim gets another storage class, although its earlier volume is Released',
+    level: 'data',
+    headline: () => l10n.t('The earlier data stays behind.'),
+    message: ({ claims, volumes }) =>
+      l10n.t(
+        'The earlier data of {0} stays behind in {1} (Released), and the pods start empty. To use it, keep the storage class, and remove the uid from the claimRef there.',
+        namesText(claims, 3),
+        namesText(volumes, 3),
       ),
   }),
   'data-unmounted': defineRisk<{ pods: Names; volumes: Names; isCertain: boolean }>({
@@ -291,7 +302,7 @@ function versionHeadline({ set, title, from, to, isUpgrade }: NewVersion): strin
 
 function versionAdvice({ title, from, to, isUpgrade, upgradeTool, suggestsHold }: NewVersion): string {
   if (!isUpgrade)
-    return l10n.t('{0} {1} may not read the data that {2} has written. Back it up first.', title, to, from);
+    return l10n.t('{0} {1} may not read the data if {2} has changed it. Back it up first.', title, to, from);
   if (upgradeTool !== undefined)
     return l10n.t(
       "{0} {1} can't use the existing data: a new major version needs a dump or {2}. Back up the data first.",

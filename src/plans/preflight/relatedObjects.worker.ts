@@ -1,11 +1,11 @@
 import type { OperatorState } from '../dialog/managerRiskTypes.ts';
-import { namespacesOfRenamedSets } from '../risks/newNameRisks.ts';
 import { type SimulatedObject, types } from '../model/item.ts';
 import { claimsIn, findExternalDeletions } from '../risks/external/externalDeletions.ts';
 import { changedResources, isGitOps } from '../risks/external/ownership.ts';
 import { podsLeavingHostPaths } from '../risks/localDataRisks.ts';
 import { managedChanges } from '../risks/managerRisks.ts';
 import { neighborsToRead } from '../risks/neighborRisks.ts';
+import { namespacesOfRenamedSets } from '../risks/newNameRisks.ts';
 import type { RelatedObjects } from '../risks/prediction.ts';
 import type { Future } from '../simulation/future.ts';
 import { readOperatorState } from './operatorState.worker.ts';

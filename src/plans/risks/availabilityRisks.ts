@@ -2,12 +2,21 @@ import { detectRole } from '../../domain/podLabels.ts';
 import { votingSystem } from '../../systems/members.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { isCovered, requiredPods } from '../model/budgets.ts';
-import type { PodItem, SetItem, SimulatedObject } from '../model/item.ts';
-import { controllerOf, hasType, isPod, isSet, types } from '../model/item.ts';
+import {
+  type PodItem,
+  type SetItem,
+  type SimulatedObject,
+  controllerOf,
+  hasType,
+  isPod,
+  isSet,
+  types,
+} from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import { stepObjects } from '../model/refs.ts';
 import { offsetIn, revisionOf } from '../model/sets.ts';
 import { readyPods } from '../simulation/availability.ts';
+import { isDeletion } from './futures.ts';
 import type { Forecast } from './prediction.ts';
 
 // Which pods stop serving, and whether enough stay.
@@ -96,7 +105,7 @@ function expectedPods(model: Model, pods: readonly PodItem[]): number {
 }
 
 export function* primaries({ model, steps, rollouts }: Forecast): Iterable<Risk> {
-  if (steps.some(({ type }) => type === 'delete')) return;
+  if (isDeletion({ steps })) return;
   const templates = new Map(
     rollouts.flatMap((rollout) =>
       rollout.initialPods.map((pod) => [pod.uid, rollout.templateOf(revisionOf(pod)) ?? rollout.template]),

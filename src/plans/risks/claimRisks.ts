@@ -1,17 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import type { Refusal, Risk } from '../dialog/riskTypes.ts';
-import type { SetItem } from '../model/item.ts';
-import { isClaim, isPod, types } from '../model/item.ts';
+import { type SetItem, isClaim, isPod, types } from '../model/item.ts';
 import { isUnchecked, reclaimPolicyOf, volumeOf } from '../model/model.ts';
 import { hasLostVolume, hasUnknownContents } from '../simulation/dataAtStake.ts';
 import { lacksClaims } from '../simulation/statefulSetController.ts';
+import { isDeletion } from './futures.ts';
 import type { Forecast } from './prediction.ts';
 
 // What a change does to claims and their volumes.
 
 /** Refuses to delete a claim that a remaining pod or workload needs. */
 export function* claimsInUse({ steps, model, claimUsers }: Forecast): Iterable<Refusal> {
-  if (!steps.some(({ type }) => type === 'delete')) return;
+  if (!isDeletion({ steps })) return;
   const leaving = new Set(model.deleted().map(({ uid }) => uid));
   for (const claim of model.deleted({ exceptTerminating: true }).filter(isClaim)) {
     const users = [

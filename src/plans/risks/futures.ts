@@ -30,11 +30,14 @@ export function asFact(check: FutureCheck): Check {
   };
 }
 
+export function isDeletion({ steps }: Pick<Forecast, 'steps'>): boolean {
+  return steps.some(({ type }) => type === 'delete');
+}
+
 /** Like {@link asFact}, but all losses of a deletion are facts: nobody can take it back. */
 export function asLoss(check: FutureCheck): Check {
   return (prediction) => {
-    const isDeletion = prediction.healed.steps.some(({ type }) => type === 'delete');
-    return (isDeletion ? inHealed : asFact)(check)(prediction);
+    return (isDeletion(prediction.healed) ? inHealed : asFact)(check)(prediction);
   };
 }
 

@@ -6,8 +6,18 @@ import { selects } from '../../state/needs/placement.ts';
 import { findGeneratedSecret, findPodReferences } from '../../state/needs/references.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import type { Effect } from '../model/consequences.ts';
-import type { AnySet, PodItem, SimulatedObject, Type } from '../model/item.ts';
-import { groupOf, hasType, isClaim, isPod, isSet, types } from '../model/item.ts';
+import {
+  type AnySet,
+  type PodItem,
+  type SimulatedObject,
+  type Type,
+  groupOf,
+  hasType,
+  isClaim,
+  isPod,
+  isSet,
+  types,
+} from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import { isTemplateClaim } from '../model/sets.ts';
 import type { Future } from '../simulation/future.ts';

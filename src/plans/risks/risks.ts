@@ -1,15 +1,3 @@
-import { autoscalers } from './managerRisks.ts';
-import { staleEnvironment } from './environmentRisks.ts';
-import { forcedDeletion, endedRepairs, takenNames, hostPorts } from './podRisks.ts';
-import { orderedReturns, readiness, budgets, primaries, vacatedNodes } from './availabilityRisks.ts';
-import {
-  claimsInUse,
-  dataLoss,
-  releasedVolumes,
-  retention,
-  terminatingClaims,
-  newClaimTemplates,
-} from './claimRisks.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import {
   exceededQuotas,
@@ -18,20 +6,31 @@ import {
   obstacleRisks,
   relaxedPodSecurity,
 } from './admissionRisks.ts';
+import { budgets, orderedReturns, primaries, readiness, vacatedNodes } from './availabilityRisks.ts';
+import {
+  claimsInUse,
+  dataLoss,
+  newClaimTemplates,
+  releasedVolumes,
+  retention,
+  terminatingClaims,
+} from './claimRisks.ts';
+import { staleEnvironment } from './environmentRisks.ts';
 import { claimsAtRisk, unknownControllers } from './external/externalDeletions.ts';
 import { asFact, asLoss, type Check, inExpected, inHealed } from './futures.ts';
 import { deletedPasswords, regeneratedPasswords } from './generatedSecretRisks.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
-import { managedPods, managerRisks } from './managerRisks.ts';
+import { autoscalers, managedPods, managerRisks } from './managerRisks.ts';
 import { memberRisks } from './memberRisks.ts';
 import { deletedCredentials, lostEndpoints, objectsInUse, preemptions } from './neighborRisks.ts';
 import { networkRisks } from './networkRisks.ts';
+import { newNames } from './newNameRisks.ts';
 import { firstPasswords } from './passwordRisks.ts';
+import { endedRepairs, forcedDeletion, hostPorts, takenNames } from './podRisks.ts';
 import type { Prediction } from './prediction.ts';
 import { downgrades, outdatedPods, pendingRevisions, runningRollouts } from './revisionRisks.ts';
 import { uncheckedKinds, uncheckedPods } from './uncheckedRisks.ts';
 import { reconfiguredDirectories, shiftedOrdinals, unmountedVolumes } from './unmountRisks.ts';
-import { newNames } from './newNameRisks.ts';
 import { versionChanges } from './versionRisks.ts';
 import { delays } from './waitRisks.ts';
 

@@ -1,10 +1,10 @@
+import { isSameJson } from '../../base/json.ts';
 import { claimName } from '../../domain/names.ts';
 import { findConfigMaps } from '../../state/needs/references.ts';
-import { isSameJson } from '../../base/json.ts';
-import { findVersionChange } from '../../systems/versionChange.ts';
 import { isPersistent, type Mount } from '../../systems/mounts.ts';
 import type { ContainerStorage } from '../../systems/podStorage.ts';
 import { dataDirectoryKeys, directorySettings, unmountedData } from '../../systems/unmountedData.ts';
+import { findVersionChange } from '../../systems/versionChange.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { isPod, isSet, type PodItem, type SetItem, types } from '../model/item.ts';
 import { isUnchecked, type Model } from '../model/model.ts';

@@ -45,6 +45,10 @@ export function* versionChanges({ model, rollouts }: Future): Iterable<Risk> {
   }
 }
 
+function podSpecOf({ raw }: SetItem): PodSpec | undefined {
+  return raw.spec?.template?.spec;
+}
+
 function imagesOf(spec: PodSpec | undefined): readonly string[] {
   return spec?.containers?.map(({ image = '' }) => image) ?? [];
 }
@@ -52,7 +56,7 @@ function imagesOf(spec: PodSpec | undefined): readonly string[] {
 /** New images count for all pods, even if OnDelete, a partition or zero replicas defer them. */
 function* handovers(rollout: Rollout, old: SetItem): Iterable<Handover> {
   const { model, set, template, initialPods } = rollout;
-  const oldSpec = old.raw.spec?.template?.spec;
+  const oldSpec = podSpecOf(old);
   const hasNewImages = !model.original(set) || !isSameJson(imagesOf(oldSpec), imagesOf(template.spec));
   if (initialPods.length === 0 && hasNewImages && hasClaims(rollout))
     yield { pod: `${set.name}-0`, before: oldSpec, after: template.spec };

@@ -37,15 +37,15 @@ export function findVolumeMismatch(claim: RawClaim, all: readonly RawVolume[]): 
   return mismatches.includes(undefined) ? undefined : mismatches[0];
 }
 
-/** Returns the claim's earlier volumes, the newest first, and then the unused, handwritten ones of its class. */
+/** Returns the claim's earlier volumes, newest first, and then the unused, handwritten ones of its class. */
 function closest(claim: RawClaim, volumes: readonly RawVolume[]): readonly RawVolume[] {
   const createdAt = ({ metadata }: RawVolume): number => new Date(metadata?.creationTimestamp ?? 0).getTime();
   const own = volumes.filter(
-    (volume) => isReserved(volume, claim) && (isReleased(volume) || !volume.spec?.claimRef?.uid),
+    (volume) => isEarlierVolume(volume, claim) || (isReserved(volume, claim) && !volume.spec?.claimRef?.uid),
   );
   const ofClass = volumes.filter(
     ({ spec, metadata }) =>
-      (spec?.storageClassName ?? '') === (claim.spec?.storageClassName ?? '') &&
+      (spec?.storageClassName ?? '') === claim.spec?.storageClassName &&
       !metadata?.annotations?.['pv.kubernetes.io/provisioned-by'],
   );
   // A selector's labels aren't compared, so the claim may exclude the others.
@@ -53,6 +53,11 @@ function closest(claim: RawClaim, volumes: readonly RawVolume[]): readonly RawVo
     ? []
     : [...ofClass.filter(({ spec }) => !spec?.claimRef), ...ofClass.filter(isReleased)];
   return [...own.toSorted((a, b) => createdAt(b) - createdAt(a)), ...others];
+}
+
+/** Returns whether a volume was retained when a claim of this name was deleted. */
+export function isEarlierVolume(volume: RawVolume, claim: RawClaim): boolean {
+  return isReleased(volume) && isReserved(volume, claim);
 }
 
 function isReleased({ status, spec }: RawVolume): boolean {

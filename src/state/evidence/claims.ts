@@ -1,14 +1,17 @@
-import { listAll } from '../../kube/api/list.ts';
-import { findVolumeMismatch } from '../causes/volumeMismatches.ts';
 import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node';
+import { LRUCache } from 'lru-cache';
 import { ifForbidden } from '../../base/errors.ts';
+import { memo } from '../../base/memo.ts';
 import { claimBase, parseOrdinal } from '../../domain/names.ts';
+import { listAll } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { compareClaim } from '../causes/outdatedReasons.ts';
+import { findVolumeMismatch } from '../causes/volumeMismatches.ts';
 import type { Pod } from '../objects/objects.ts';
 import type { PodEvidence } from '../objects/podEvidence.ts';
 import { findDefaultClass } from '../objects/storageClasses.ts';
+import type { Session } from '../session/session.ts';
 import { type Reads, TIMEOUT_MS } from './reads.ts';
 
 // Reads why the claims of a pod have no volume.
@@ -86,11 +89,23 @@ async function findVolumeMismatches(
 ): Promise<PodEvidence['volumeMismatches']> {
   const waiting = claims.filter(({ metadata }) => metadata?.annotations?.[PROVISIONER] === undefined);
   if (waiting.length === 0) return [];
+  const volumes = (await listVolumes(reads)) ?? [];
+  return waiting.flatMap((claim) => findVolumeMismatch(claim, volumes) ?? []);
+}
+
+type Volumes = Promise<readonly Json<V1PersistentVolume>[] | undefined>;
+/** All pending pods share one list, for a few seconds. */
+const listedVolumes = new WeakMap<Session, LRUCache<string, Volumes>>();
+
+async function listVolumes(reads: Reads): Volumes {
   const { client } = reads.session;
   const path = apiPath('v1', 'persistentvolumes');
   const trim = (volume: unknown) => volume as Json<V1PersistentVolume>;
-  const list = await reads.attempt('persistentvolumes', () =>
-    listAll({ client, path, trim, timeout: TIMEOUT_MS }).catch(ifForbidden(undefined)),
+  const list = () => listAll({ client, path, trim, timeout: TIMEOUT_MS }).catch(ifForbidden(undefined));
+  const cache = memo(
+    listedVolumes,
+    reads.session,
+    () => new LRUCache<string, Volumes>({ max: 1, ttl: 10_000 }),
   );
-  return waiting.flatMap((claim) => findVolumeMismatch(claim, list?.objects ?? []) ?? []);
+  return memo(cache, path, async () => (await reads.attempt('persistentvolumes', list))?.objects);
 }

@@ -13,9 +13,9 @@ import type { Pod, Warning } from '../objects/objects.ts';
 import type { PodEvidence } from '../objects/podEvidence.ts';
 import { changeMessages, type MessageChange, withoutProgramOutput } from '../objects/programOutput.ts';
 import { trimPodMasking } from '../objects/trim.ts';
+import type { Session } from '../session/session.ts';
 import type { StoreView } from '../store/storeView.ts';
 import { Investigator } from './investigator.ts';
-import type { Session } from '../session/session.ts';
 
 /** The time (ms) for reading a pod or a Secret. */
 const TIMEOUT_MS = 5_000;

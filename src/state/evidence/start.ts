@@ -9,8 +9,8 @@ import { containerChecks } from '../objects/containerChecks.ts';
 import type { Pod, Warning } from '../objects/objects.ts';
 import type { ContainerRun, LogTail, PodEvidence, VolumeFacts } from '../objects/podEvidence.ts';
 import { time } from '../objects/trim.ts';
-import { mentionedSet } from './mentionedSets.ts';
 import { readLogs } from './logs.ts';
+import { mentionedSet } from './mentionedSets.ts';
 import { type Reads, selectorText, TIMEOUT_MS } from './reads.ts';
 
 // Reads why a pod that has a node isn't ready.

@@ -3,14 +3,14 @@ import type { KnownFailure } from './knownFailure.ts';
 
 export const postgresFailures = {
   'postgres-unused-mount': {
-    // The image adds this remark only if it has found no data.
+    // The image adds this remark if it finds no data at the usual paths.
     endedLog: [
       /(?<=appears to be PostgreSQL data in:\s{1,20})\/var\/lib\/postgresql\/data \(unused mount\/volume\)/,
     ],
     summary: () => l10n.t('Wrong mount path for PostgreSQL 18+'),
     remedy: () =>
       l10n.t(
-        'Mount the volume at /var/lib/postgresql: it has no data at the old path. Only if another pod of this workload has data there, go back to the image that wrote it instead.',
+        'Mount the volume at /var/lib/postgresql, but only if no volume of this workload has data yet. Otherwise, go back to the image and the PGDATA that wrote the data.',
       ),
     source: 'https://github.com/docker-library/postgres/pull/1259',
   },

@@ -24,6 +24,11 @@ export const mysql: SystemDefinition = {
     {
       repositories: ['docker.io/library/mysql'],
       tag: '8.4.11',
+      findVersion(image) {
+        const version = parseImageVersion(image);
+        // 8.4 is the last series of MySQL 8.
+        return version?.join() === '8' ? [8, 4] : version;
+      },
       // endoflife.date/mysql, compared with the history of docker-library/mysql.
       endOfLife: { '5.6': '2021-02-28', '5.7': '2023-10-31', '5': '2023-10-31', '8.0': '2026-04-30' },
       uid: 999,

@@ -171,6 +171,15 @@ describe('a new name', () => {
   });
 });
 
+test('shards with one selector get no warning if they are applied together', async (t) => {
+  const { here, apply, plan } = await start(t);
+  const first = here.manifest('shard0');
+  const second = { ...first, metadata: { ...first.metadata, name: 'shard1' } };
+  await apply(first);
+  await here.ready('shard0');
+  assert.deepEqual(dataRisks(await plan(first, second)), []);
+});
+
 describe('scaffolds', { concurrency: 3 }, () => {
   for (const system of catalogue('StatefulSet')) {
     test(`${system.title}: no warning for a second apply, a patch release or a second scaffold`, async (t) => {

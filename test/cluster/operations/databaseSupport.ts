@@ -43,10 +43,10 @@ export const databases = [
 export function colleague(t: TestContext, cluster: Cluster, namespace: string) {
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
   t.after(() => worker.dispose());
-  const isRolledOut = ({ metadata, status }: V1StatefulSet): boolean =>
+  const isRolledOut = ({ metadata, spec, status }: V1StatefulSet): boolean =>
     status?.observedGeneration === metadata?.generation &&
     status?.currentRevision === status?.updateRevision &&
-    status?.readyReplicas === 1;
+    status?.readyReplicas === spec?.replicas;
   return {
     worker,
     async apply(text: string): Promise<void> {

@@ -13,7 +13,9 @@ import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { statuses } from '../../support/causeCases.ts';
 import { testVolume, untilStarted } from '../../support/testVolume.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
-import { perform } from './commandSupport.ts';
+import { applying } from './clientSupport.ts';
+import { perform, planOf, riskCodes } from './commandSupport.ts';
+import { written } from './deleteSupport.ts';
 import { colleague, databases } from './databaseSupport.ts';
 
 describe('getting data back on a real node', { skip, concurrency: true }, () => {
@@ -31,7 +33,7 @@ describe('getting data back on a real node', { skip, concurrency: true }, () => 
       await addDisk(cluster, namespace, 'data-db-0');
       const user = colleague(t, cluster, namespace);
       const { client } = user.worker;
-      const { text } = scaffold(system, { name: 'db', namespace }, randomBytes);
+      const { text } = scaffold(system, { name: 'db', namespace, topology: '1' }, randomBytes);
       await user.apply(text);
       const uri = await user.copyConnectionString(port);
       const volume = await testVolume(user.worker, namespace, 'data-db-0');
@@ -66,7 +68,7 @@ describe('getting data back on a real node', { skip, concurrency: true }, () => 
     });
   }
 
-  /** Returns a set whose pod adds a line to a file at each start, and a volume of a class without an object. */
+  /** Creates a volume whose class is only a name. Returns a set that adds a line to a file at each start. */
   async function ledger(t: TestContext, capacity: string) {
     const space = await testNamespace(cluster, 'ledger');
     const { name } = space;
@@ -113,6 +115,11 @@ describe('getting data back on a real node', { skip, concurrency: true }, () => 
     const { evidence, remedy } = await untilCause('own-volume-released');
     assert.match(evidence, new RegExp(`${name} is Released. Its claimRef .* ${name}/data-db-0`));
     assert.match(remedy, /remove only the uid from its claimRef.*\n.*kubectl edit persistentvolume/);
+    const otherClass = JSON.parse(
+      JSON.stringify(set).replace(`"storageClassName":"${name}"`, '"storageClassName":"standard"'),
+    );
+    const plan = await planOf(colleague(t, cluster, name).worker, applying(name, written(otherClass)));
+    assert.ok(riskCodes(plan).includes('earlier-volume'), riskCodes(plan).join());
     await cluster.patch('persistentvolume', name, undefined, { spec: { claimRef: { uid: null } } });
     await untilStarted(cluster, name, 'db-0');
     await untilPasses(async () => assert.equal(await starts(), 'start\nstart\n'));

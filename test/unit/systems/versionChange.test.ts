@@ -6,6 +6,8 @@ const cases = [
   ['mongo:8', 'mongo:9', 'up 8 9'],
   ['mongo:8.0.4', 'mongo:7.0.14-jammy', 'down 8.0 7.0'],
   ['mysql:8.0.40', 'mysql:8.4.3', 'up 8.0 8.4'],
+  ['mysql:8.0', 'mysql:8', 'up 8.0 8.4'],
+  ['mysql:8', 'mysql:8.4.3', undefined],
   ['postgres:9.5', 'postgres:9.6', 'up 9.5 9.6'],
   ['postgres:17.2', 'mirror.example/library/postgres:18-alpine', 'up 17 18'],
   ['timescale/timescaledb:2.17.2-pg16', 'timescale/timescaledb:2.17.2-pg17', 'up 16 17'],

@@ -61,7 +61,7 @@ export const claims = {
     summary: ({ volume }) => l10n.t('Earlier volume is Released: {0}', volume),
     remedy: ({ volume }) =>
       l10n.t(
-        'To start with the data in {0}, remove only the uid from its claimRef. Any other volume starts the pod without that data.',
+        'To start with the data in {0}, remove only the uid from its claimRef. To start without that data, as after Replace Volume, create another PersistentVolume.',
         volume,
       ),
     responsibleObject: editVolume,

@@ -89,6 +89,18 @@ describeWithEachToolSet((bin) => {
     assert.deepEqual(treeOf(box.root), { ...before, 'db/a': 'new', 'db/sub/c': 'new' });
   });
 
+  test("a private file stays private, and an empty lost+found isn't restored", async () => {
+    const [box, local] = [filled({}), filled({ key: 'secret', public: '' })];
+    fs.chmodSync(join(local.root, 'key'), 0o600);
+    fs.chmodSync(join(local.root, 'public'), 0o666);
+    fs.mkdirSync(join(local.root, 'lost+found'));
+    await upload(box, { ...contentsOf(local.root), replaced: [] }, ignore);
+    const modes = fs
+      .readdirSync(box.root)
+      .map((name) => `${name} ${(fs.statSync(join(box.root, name)).mode & 0o777).toString(8)}`);
+    assert.deepEqual(modes, ['key 600', 'public 644']);
+  });
+
   test('refuses first to replace a folder, a link, or a file with a folder', async () => {
     const box = filled({ 'in/folder/a': '', 'in/file': '' });
     fs.symlinkSync(newFolder(), join(box.root, 'in/link'));
@@ -119,8 +131,8 @@ describeWithEachToolSet((bin) => {
       replaced: ['a', 'z'],
     };
     const faults = [
-      [/^Lost connection.* The upload was stopped, and no file was changed/, () => undefined],
-      [/data was lost.* no file was changed/, (data: Buffer) => data.fill('y')],
+      [/^Lost connection.* The upload changed no file/, () => undefined],
+      [/data was lost.* The upload changed no file/, (data: Buffer) => data.fill('y')],
     ] as const;
     for (const [message, fault] of faults) {
       const box = filled({ a: 'old', z: 'old' });

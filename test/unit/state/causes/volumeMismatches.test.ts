@@ -32,6 +32,12 @@ test("a claim's own Released volume comes first, whatever its class", () => {
   assert.equal(explain(others.slice(1)), 'other released shop/data-db-1');
 });
 
+test("a claim without a class isn't offered the volumes of others", () => {
+  const other = volume('other', { ...of('uploads'), storageClassName: undefined }, 'Released');
+  assert.equal(explain([other], { storageClassName: undefined }), undefined);
+  assert.equal(explain([other], { storageClassName: '' }), 'other released shop/uploads');
+});
+
 test('names the field in which an unused volume differs', () => {
   assert.equal(
     explain([volume('a', { accessModes: ['ReadOnlyMany'] })]),

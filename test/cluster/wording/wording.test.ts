@@ -42,7 +42,10 @@ interface Shown {
 }
 
 function ofDialog({ text, buttons }: Dialog): Shown {
-  const [title = '', ...lines] = text.split('\n').filter(Boolean);
+  const [title = '', ...lines] = text
+    .replace(/pvc-[\da-f-]{36}/g, 'pvc-…')
+    .split('\n')
+    .filter(Boolean);
   return { title, lines, buttons };
 }
 

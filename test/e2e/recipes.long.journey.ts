@@ -1,0 +1,369 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { copyFile, mkdtemp, readFile } from 'node:fs/promises';
+import { basename, delimiter, dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import type { V1Pod, V1StorageClass } from '@kubernetes/client-node';
+import { type Cluster, startCluster } from '../../dev/cluster/cluster.ts';
+import { realNodeName } from '../../dev/cluster/nodes.ts';
+import { addDisk } from '../../dev/cluster/realNode/disks.ts';
+import { busybox } from '../../dev/cluster/realNode/images/busybox/image.ts';
+import { postgres } from '../../dev/cluster/realNode/images/postgres/image.ts';
+import { layout } from '../../dev/cluster/realNode/layout.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
+import { postgresql } from '../../src/manifests/scaffold/postgresql.ts';
+import { scaffold } from '../../src/manifests/scaffold/scaffold.ts';
+import { recommended } from '../../src/systems/images.ts';
+import { skip } from '../cluster/realNodeSupport.ts';
+import { journey, type Journey } from './journey.ts';
+
+// Follows docs/recipes.md step by step, with the scaffold of PostgreSQL on the real node.
+
+const run = promisify(execFile);
+const START_TIMEOUT_MS = 90_000;
+const { tag } = recommended('postgres');
+const ownCluster = () => startCluster({ nodes: 0, realNode: true, images: [postgres, busybox] });
+
+/** A journey, and the namespace of its databases. */
+interface Task extends Journey {
+  readonly namespace: string;
+}
+
+function recipe(namespace: string, title: string, follow: (task: Task) => Promise<void>): void {
+  if (skip) return void test(title, { skip });
+  const manifest = (name: string) => scaffold(postgresql(), { name, namespace }, randomBytes).text;
+  const files = { 'db.yaml': manifest('db'), 'audit.yaml': manifest('audit') };
+  journey(namespace, title, { ownCluster, files, closesWindow: true }, async (context) => {
+    await context.window.openView('Kube Sets');
+    await context.window.fold('Nodes');
+    await follow({ ...context, namespace });
+  });
+}
+
+/** Reports the dialog's text and buttons, clicks one, and returns the text. */
+async function confirm({ window, t }: Task, button: string): Promise<string> {
+  const box = window.page.locator('.monaco-dialog-box');
+  await box.waitFor();
+  await window.milestone('dialog');
+  const text = (await box.innerText()).replace(/\n+/g, ' | ');
+  t.diagnostic(text);
+  // `window.dialog` can't read a dialog that has only a title.
+  await box.getByRole('button', { name: button, exact: true }).click();
+  await box.waitFor({ state: 'hidden' });
+  return text;
+}
+
+async function choose({ window, t }: Task, label: string): Promise<void> {
+  await window.choices.filter({ hasText: label }).first().waitFor();
+  await window.milestone('choices');
+  t.diagnostic((await window.choices.allInnerTexts()).join(' | ').replace(/\n+/g, ': '));
+  await window.choose(label);
+}
+
+/** Selects a local folder, and waits for an entry that shows that the dialog has entered it. */
+async function chooseFolder({ window }: Task, folder: string, entry: string): Promise<void> {
+  await window.choices.filter({ hasText: '..' }).first().waitFor();
+  await window.input.fill(`${folder}/`);
+  await window.choices.filter({ hasText: entry }).waitFor();
+  await window.accept();
+}
+
+async function select({ window }: Task, labels: readonly string[], view: string): Promise<void> {
+  await window.idle();
+  await window.view(view).locator('.monaco-list').press('Escape');
+  for (const label of labels) await window.row(label, view).click({ modifiers: ['Control'] });
+}
+
+function sql({ cluster, namespace }: Task, pod: string, statement: string): Promise<string> {
+  // Unlike the socket, the pod's address requires the Secret's password.
+  const psql = 'PGPASSWORD=$POSTGRES_PASSWORD psql -h "$HOSTNAME" -U app -Atc "$0"';
+  return cluster.must(['exec', '-n', namespace, pod, '--', 'sh', '-c', psql, statement]);
+}
+
+async function addRow(task: Task, pod: string, item: string): Promise<void> {
+  await sql(
+    task,
+    pod,
+    `CREATE TABLE IF NOT EXISTS orders (item text); INSERT INTO orders VALUES ('${item}')`,
+  );
+}
+
+async function assertRows(task: Task, pod: string, ...items: readonly string[]): Promise<void> {
+  const rows = await sql(task, pod, 'SELECT item FROM orders');
+  task.t.diagnostic(`Rows of ${pod}: ${rows.trim().replaceAll('\n', ', ')}`);
+  assert.deepEqual(rows.trim().split('\n'), items);
+}
+
+function untilReady({ window }: Task, set: string, count = 1): Promise<void> {
+  return window.until(set, `${count}/${count} ready`, START_TIMEOUT_MS);
+}
+
+/** Waits until the pods have these images, and are ready. */
+function untilPods({ cluster, namespace }: Task, ...images: readonly string[]): Promise<void> {
+  const describe = ({ metadata, spec, status }: V1Pod) =>
+    !metadata?.deletionTimestamp && status?.containerStatuses?.[0]?.ready && spec?.containers[0]?.image;
+  return untilPasses(
+    async () => assert.deepEqual((await cluster.list<V1Pod>('pods', namespace)).map(describe), images),
+    START_TIMEOUT_MS,
+  );
+}
+
+async function edit({ window }: Task, from: string | RegExp, to: string): Promise<void> {
+  await window.openFile('db.yaml');
+  const before = await window.editorText();
+  const after = before.replace(from, to);
+  assert.notEqual(after, before);
+  await window.bridge.run(async ({ Range, window: { activeTextEditor } }, text) => {
+    const editor = activeTextEditor!;
+    await editor.edit((builder) => builder.replace(new Range(0, 0, editor.document.lineCount, 0), text));
+    await editor.document.save();
+  }, after);
+}
+
+async function apply(task: Task, file = 'db.yaml', button = 'Apply'): Promise<string> {
+  await task.window.openFile(file);
+  await task.window.palette('Apply Manifest');
+  return confirm(task, button);
+}
+
+async function deploy(task: Task, set = 'db', count = 1): Promise<void> {
+  await apply(task, `${set}.yaml`);
+  await untilReady(task, set, count);
+  for (let ordinal = 0; ordinal < count; ordinal++) await addRow(task, `${set}-${ordinal}`, 'book');
+}
+
+async function stop(task: Task): Promise<void> {
+  await task.window.menu('db', 'Scale');
+  await task.window.type('0');
+  await confirm(task, 'Scale');
+  await untilPods(task);
+}
+
+async function start(task: Task, count = 1): Promise<void> {
+  const { window, t } = task;
+  await window.menu('db', 'Scale');
+  t.diagnostic(await window.validation(`Before: ${count}`));
+  await window.milestone('earlier-count');
+  await window.accept();
+  await confirm(task, 'Scale');
+  await untilReady(task, 'db', count);
+}
+
+async function showClaim({ window }: Task, claim: string): Promise<void> {
+  await window.expand('db');
+  await window.expand('Retained volumes');
+  await window.row(claim).waitFor();
+  await window.idle();
+}
+
+async function browse(task: Task, claim: string): Promise<void> {
+  await showClaim(task, claim);
+  await task.window.menu(claim, 'Browse Files');
+  await confirm(task, 'Start');
+  await task.window.row('18', 'Files').waitFor();
+  await task.window.idle();
+}
+
+async function closeVolume({ window }: Task, claim: string): Promise<void> {
+  await window.menu(claim, 'Close Volume', 'Files');
+  await window.row(claim, 'Files').waitFor({ state: 'hidden' });
+}
+
+/** Follows steps 1 to 4 of "Take a cold backup", and returns the folder. */
+async function backUp(task: Task, count = 1): Promise<string> {
+  const { window, cluster, t } = task;
+  const folder = await mkdtemp(join(cluster.dir, 'backup-'));
+  await mkdtemp(join(folder, 'marker'));
+  await stop(task);
+  for (let ordinal = 0; ordinal < count; ordinal++) {
+    const claim = `data-db-${ordinal}`;
+    await browse(task, claim);
+    await window.menu(claim, 'Download…', 'Files');
+    await chooseFolder(task, folder, 'marker');
+    t.diagnostic(await window.toast(`Downloaded ${join(folder, claim)}.`));
+    await window.milestone('downloaded');
+    await window.command('notifications.clearAll');
+    await closeVolume(task, claim);
+  }
+  return folder;
+}
+
+/** Follows "Restore a cold backup", and returns the text of the upload's dialog. */
+async function restore(task: Task, folder: string): Promise<string> {
+  const { window } = task;
+  const claim = 'data-db-0';
+  await stop(task);
+  await browse(task, claim);
+  const entries = (await window.labels('Files')).filter((label) => ![claim, 'lost+found'].includes(label));
+  await select(task, entries, 'Files');
+  await window.menu('18', 'Delete Permanently', 'Files');
+  await confirm(task, 'Delete');
+  await window.row('18', 'Files').waitFor({ state: 'hidden' });
+  await window.idle();
+  await window.menu(claim, 'Upload…', 'Files');
+  await choose(task, 'Contents of a Folder…');
+  await chooseFolder(task, join(folder, claim), '18');
+  const text = await confirm(task, 'Upload');
+  await window.row('18', 'Files').waitFor();
+  await window.idle();
+  await window.milestone('uploaded');
+  await closeVolume(task, claim);
+  await start(task);
+  return text;
+}
+
+/** Runs kubectl commands in a shell, as a user whose context has the namespace. */
+async function shell({ cluster, namespace }: Task, script: string): Promise<string> {
+  const KUBECONFIG = join(cluster.dir, 'recipe-kubeconfig');
+  await copyFile(cluster.kubeconfig, KUBECONFIG);
+  const PATH = `${dirname(cluster.kubectlPath)}${delimiter}${process.env['PATH']}`;
+  // Without HOME, kubectl writes its cache into the working directory.
+  const env = { KUBECONFIG, PATH, HOME: cluster.dir };
+  await run('kubectl', ['config', 'set-context', '--current', '--namespace', namespace], { env });
+  return (await run('sh', ['-c', script], { env })).stdout;
+}
+
+async function printed(pattern: RegExp): Promise<string> {
+  const recipes = await readFile(join(import.meta.dirname, '../../docs/recipes.md'), 'utf8');
+  return pattern.exec(recipes)?.[1] ?? assert.fail(`The recipes don't match ${pattern}.`);
+}
+
+/** Gives an image of the real node another name, because there is no registry. */
+async function addTag(cluster: Cluster, ...images: readonly [string, string]): Promise<void> {
+  const { stdout } = await run('pgrep', ['-of', `^${join(layout(cluster.dir).folder, 'kubelet-binary')}`]);
+  const names = images.map((image) => `docker.io/library/${image}`);
+  const ctr = ['ctr', '--namespace', 'k8s.io', 'images', 'tag', ...names];
+  await run('nsenter', ['--mount', '--target', stdout.trim(), ...ctr]);
+}
+
+recipe('recipe-weekend', 'stops two databases for the weekend, and patches their node', async (task) => {
+  const { window, t } = task;
+  const sets = ['audit', 'db'];
+  const assertAllBack = async () => {
+    for (const set of sets) {
+      await untilReady(task, set);
+      await assertRows(task, `${set}-0`, 'book');
+    }
+  };
+  for (const set of sets) await deploy(task, set);
+
+  await select(task, sets, 'Sets');
+  await window.menu('db', 'Scale');
+  t.diagnostic(await window.validation('Number of pods for each'));
+  await window.type('0');
+  await confirm(task, 'Scale');
+  await untilPods(task);
+  await select(task, sets, 'Sets');
+  await window.menu('db', 'Scale');
+  await choose(task, 'Earlier Counts');
+  await confirm(task, 'Scale');
+  await assertAllBack();
+
+  await window.unfold('Nodes');
+  await window.menu(realNodeName, 'Drain', 'Nodes');
+  assert.match(await confirm(task, 'Drain'), /will wait for the node/);
+  t.diagnostic(await window.toast(`Node ${realNodeName} is drained`));
+  await window.until(realNodeName, /cordoned|drained/i, 60_000, 'Nodes');
+  await window.milestone('drained');
+  await window.menu(realNodeName, 'Uncordon', 'Nodes');
+  await confirm(task, 'Uncordon');
+  await assertAllBack();
+});
+
+recipe('recipe-backup', 'takes and restores a cold backup', async (task) => {
+  const { cluster, namespace } = task;
+  await addDisk(cluster, namespace, 'data-db-0');
+  await deploy(task);
+  const folder = await backUp(task);
+  await start(task);
+  const getSecret = await printed(/`(kubectl get secret [^`]*)`/);
+  assert.match(await shell(task, getSecret.replace('<name>', 'db-credentials')), /^ {2}password: /m);
+  await addRow(task, 'db-0', 'pen');
+  assert.match(await restore(task, folder), /No file is replaced\.$/);
+  await assertRows(task, 'db-0', 'book');
+});
+
+recipe('recipe-class', 'changes the storage class, and then the name', async (task) => {
+  const { window, cluster, namespace, t } = task;
+  const standard = await cluster.get<V1StorageClass>('storageclass', 'standard');
+  await cluster.create('', { ...standard, metadata: { name: 'fast' } });
+  await deploy(task);
+  const folder = await backUp(task);
+
+  t.diagnostic(await shell(task, await printed(/## Change the storage class[^]*?```sh\n([^`]*)```/)));
+  await showClaim(task, 'data-db-0');
+  await window.menu('data-db-0', 'Delete Volume Claim');
+  await confirm(task, 'Delete');
+  await window.row('data-db-0').waitFor({ state: 'hidden' });
+  await edit(task, /# Uses the default StorageClass.*/, 'storageClassName: fast');
+  await apply(task, 'db.yaml', 'Apply and Re-create');
+  await untilReady(task, 'db');
+  await restore(task, folder);
+  await assertRows(task, 'db-0', 'book');
+  const path = '--output=jsonpath={.spec.storageClassName}';
+  assert.equal(await cluster.must(['get', '-n', namespace, 'pvc/data-db-0', path]), 'fast');
+  assert.match(await cluster.must(['get', 'pv']), /Retain +Released .* standard/);
+
+  await window.menu('db', 'Delete Workload');
+  await choose(task, 'Delete, Keep Claims');
+  await confirm(task, 'Delete, Keep Claims');
+  await untilPods(task);
+  await edit(task, /(?<=kind: StatefulSet\nmetadata:\n {2}name: )db/, 'orders');
+  // Without the next step, the set would start empty.
+  assert.match(await apply(task, 'db.yaml', 'Cancel'), /data-db-0/);
+  t.diagnostic(await shell(task, await printed(/## Change the name[^]*?```sh\n([^`]*)```/)));
+  await apply(task);
+  await untilReady(task, 'orders');
+  await assertRows(task, 'orders-0', 'book');
+});
+
+recipe('recipe-canary', 'upgrades with a canary, and rolls back a failed one', async (task) => {
+  const { window, cluster } = task;
+  const old = `postgres:${tag}`;
+  const next = old.replace(/\d+$/, (patch) => String(Number(patch) + 1));
+  const broken = `postgres:${parseInt(tag) + 1}.0`;
+  await addTag(cluster, old, next);
+  await addTag(cluster, basename(busybox.name), broken);
+  // Without an update, only the CodeLens shows the hold.
+  const untilHeld = (isHeld: boolean) =>
+    untilPasses(async () => assert.equal((await window.lenses()).includes('Continue Rollout'), isHeld));
+  const startCanary = async (from: string, to: string): Promise<string> => {
+    await window.menu('db', 'Hold Rollout');
+    await confirm(task, 'Hold');
+    await untilHeld(true);
+    await edit(task, `image: ${from}`, `image: ${to}`);
+    const text = await apply(task);
+    await window.until('db', /on hold/);
+    await untilPods(task, from, from);
+    await window.menu('db', 'Continue Rollout');
+    await choose(task, 'Only db-1');
+    await confirm(task, 'Continue');
+    return text;
+  };
+  await edit(task, 'replicas: 1', 'replicas: 2');
+  await deploy(task, 'db', 2);
+  await backUp(task, 2);
+  await start(task, 2);
+
+  assert.doesNotMatch(await startCanary(old, next), /back up/i);
+  await untilPods(task, old, next);
+  await assertRows(task, 'db-1', 'book');
+  await window.menu('db', 'Continue Rollout');
+  await confirm(task, 'Continue');
+  await untilPods(task, next, next);
+  await untilReady(task, 'db', 2);
+
+  assert.match(await startCanary(next, broken), /Back up the data first/);
+  await window.until('db-1', /exit|crash|restart/i, START_TIMEOUT_MS);
+  await window.milestone('failed-canary');
+  await window.menu('db', 'Roll Back');
+  await choose(task, 'Revision 2');
+  assert.doesNotMatch(await confirm(task, 'Roll Back'), /downgrade/i);
+  await untilPods(task, next, next);
+  await window.menu('db', 'Continue Rollout');
+  await confirm(task, 'Continue');
+  await untilHeld(false);
+  for (const pod of ['db-0', 'db-1']) await assertRows(task, pod, 'book');
+});

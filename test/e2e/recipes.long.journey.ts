@@ -49,9 +49,7 @@ async function confirm({ window, t }: Task, button: string): Promise<string> {
   await window.milestone('dialog');
   const text = (await box.innerText()).replace(/\n+/g, ' | ');
   t.diagnostic(text);
-  // `window.dialog` can't read a dialog that has only a title.
-  await box.getByRole('button', { name: button, exact: true }).click();
-  await box.waitFor({ state: 'hidden' });
+  await window.dialog(button);
   return text;
 }
 
@@ -194,13 +192,14 @@ async function backUp(task: Task, count = 1): Promise<string> {
 async function restore(task: Task, folder: string): Promise<string> {
   const { window } = task;
   const claim = 'data-db-0';
+  await task.cluster.must(['exec', '-n', task.namespace, 'db-0', '--', 'touch', '/var/lib/postgresql/later']);
   await stop(task);
   await browse(task, claim);
   const entries = (await window.labels('Files')).filter((label) => ![claim, 'lost+found'].includes(label));
   await select(task, entries, 'Files');
   await window.menu('18', 'Delete Permanently', 'Files');
   await confirm(task, 'Delete');
-  await window.row('18', 'Files').waitFor({ state: 'hidden' });
+  for (const name of ['18', 'later']) await window.row(name, 'Files').waitFor({ state: 'hidden' });
   await window.idle();
   await window.menu(claim, 'Upload…', 'Files');
   await choose(task, 'Contents of a Folder…');

@@ -47,8 +47,11 @@ journey(
       (await window.dialog('Hold')).detail,
       /aren't updated until you choose Continue Rollout: db-0, db-1/,
     );
-    await window.until('db', /on hold/);
+    await untilPasses(async () =>
+      assert.match(JSON.stringify(await cluster.get('sts', 'db', namespace)), /"partition":2/),
+    );
     await cluster.apply(database(2, { partition: 2 }));
+    await window.until('db', /0\/2 updated · rollout on hold/);
     await window.until('db-0', /old revision/);
 
     await window.menu('db', 'Continue Rollout');

@@ -23,7 +23,7 @@ export async function holdRollout(deps: ConfirmDeps, arg?: unknown): Promise<voi
 export async function continueRollout(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const title = vscode.l10n.t('Continue Rollout');
   const set = await selectedSet(deps.worker, arg, title, 'StatefulSet');
-  const { partition, replicas, start } = trimStatefulSet(
+  const { partition, replicas, start, status } = trimStatefulSet(
     await deps.worker.request(planRequests.readSet, { set }),
   );
   const held = Math.min(partition, replicas);
@@ -43,6 +43,8 @@ export async function continueRollout(deps: ConfirmDeps, arg?: unknown): Promise
     operation: { type: 'continue', set, pods },
     message: (place) => vscode.l10n.t('Continue the rollout of StatefulSet {0} in {1}?', set.name, place),
     action: vscode.l10n.t('Continue'),
+    ...(pods === 'all' &&
+      status.updateRevision === status.currentRevision && { detail: vscode.l10n.t('This ends the hold.') }),
     known: () => ({ paths: PARTITION, continuesRollout: true }),
   });
 }

@@ -280,7 +280,7 @@ recipe('recipe-backup', 'takes and restores a cold backup', async (task) => {
   const getSecret = await printed(/`(kubectl get secret [^`]*)`/);
   assert.match(await shell(task, getSecret.replace('<name>', 'db-credentials')), /^ {2}password: /m);
   await addRow(task, 'db-0', 'pen');
-  assert.match(await restore(task, folder), /No file is replaced\.$/);
+  assert.match(await restore(task, folder), /No file is replaced\. Existing files that stay: lost\+found\.$/);
   await assertRows(task, 'db-0', 'book');
 });
 

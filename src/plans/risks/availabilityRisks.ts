@@ -3,13 +3,13 @@ import { votingSystem } from '../../systems/members.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { isCovered, requiredPods } from '../model/budgets.ts';
 import {
-  type PodItem,
-  type SetItem,
-  type SimulatedObject,
   controllerOf,
   hasType,
   isPod,
   isSet,
+  type PodItem,
+  type SetItem,
+  type SimulatedObject,
   types,
 } from '../model/item.ts';
 import type { Model } from '../model/model.ts';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Refusal, Risk } from '../dialog/riskTypes.ts';
-import { type SetItem, isClaim, isPod, types } from '../model/item.ts';
+import { isClaim, isPod, type SetItem, types } from '../model/item.ts';
 import { isUnchecked, reclaimPolicyOf, volumeOf } from '../model/model.ts';
 import { hasLostVolume, hasUnknownContents } from '../simulation/dataAtStake.ts';
 import { lacksClaims } from '../simulation/statefulSetController.ts';

@@ -8,14 +8,14 @@ import type { Risk } from '../dialog/riskTypes.ts';
 import type { Effect } from '../model/consequences.ts';
 import {
   type AnySet,
-  type PodItem,
-  type SimulatedObject,
-  type Type,
   groupOf,
   hasType,
   isClaim,
   isPod,
   isSet,
+  type PodItem,
+  type SimulatedObject,
+  type Type,
   types,
 } from '../model/item.ts';
 import type { Model } from '../model/model.ts';

@@ -192,7 +192,7 @@ describe('scaffolds', { concurrency: 3 }, () => {
       await eventually('a ready pod', async () => (await here.set('first')).status?.readyReplicas, 90_000);
       const next = text.replace(
         /(image: \S+:)(\d+(?:\.\d+)?)(\.\d+)?/g,
-        (_, start, series) => `${start}${series}${series.includes('.') ? '' : '.0'}.99`,
+        (_, start: string, series: string) => `${start}${series}${series.includes('.') ? '' : '.0'}.99`,
       );
       assert.notEqual(next, text);
       for (const changed of [text, next, textOf('second')])

@@ -15,7 +15,7 @@ import { testVolume, untilStarted } from '../../support/testVolume.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 import { applying } from './clientSupport.ts';
 import { perform, planOf, riskCodes } from './commandSupport.ts';
-import { written } from './deleteSupport.ts';
+import { type Manifest, written } from './deleteSupport.ts';
 import { colleague, databases } from './databaseSupport.ts';
 
 describe('getting data back on a real node', { skip, concurrency: true }, () => {
@@ -117,7 +117,7 @@ describe('getting data back on a real node', { skip, concurrency: true }, () => 
     assert.match(remedy, /remove only the uid from its claimRef.*\n.*kubectl edit persistentvolume/);
     const otherClass = JSON.parse(
       JSON.stringify(set).replace(`"storageClassName":"${name}"`, '"storageClassName":"standard"'),
-    );
+    ) as Manifest;
     const plan = await planOf(colleague(t, cluster, name).worker, applying(name, written(otherClass)));
     assert.ok(riskCodes(plan).includes('earlier-volume'), riskCodes(plan).join());
     await cluster.patch('persistentvolume', name, undefined, { spec: { claimRef: { uid: null } } });

@@ -27,6 +27,7 @@ import {
 } from './scenarioSupport.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
+const { growVolumes } = await import('../../../src/operations/volumes/growVolumes.ui.ts');
 const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
 
 // Upgrades, renames, stops and starts databases, with the real controllers and simulated pods.
@@ -116,6 +117,16 @@ describe('a change of version', () => {
     await here.change('stopped', { replicas: 0 });
     await here.gone('pod', 'stopped-0');
     assert.deepEqual(dataRisks(await plan(here.manifest('stopped', mongo('9')))), ['database-version']);
+  });
+
+  test('Edit Workload warns, too', async (t) => {
+    const { here, worker } = await start(t);
+    const set = await here.create('db', mongo('8'));
+    const base = (await here.get<object>('sts', 'db')) ?? assert.fail('no set');
+    const edited = JSON.parse(JSON.stringify(base).replaceAll('mongo:8', 'mongo:9')) as object;
+    assert.deepEqual(dataRisks(await planOf(worker, { type: 'edit', set, base, edited })), [
+      'database-version',
+    ]);
   });
 
   test('PostgreSQL needs a dump or pg_upgrade', async (t) => {
@@ -226,9 +237,12 @@ describe('Scale', () => {
   });
 });
 
-test('Grow Volumes names the largest size that the quota allows for all claims', async (t) => {
+test('Grow Volumes asks for a unit, and names the largest size that the quota allows for all claims', async (t) => {
   const { here, worker } = await start(t);
   const set = await here.create('db', { replicas: 2 });
+  fake.reset('2');
+  await assert.rejects(growVolumes(commandDeps(worker), setRow(set)), { code: 'cancelled' });
+  assert.match(JSON.stringify(fake.shown), /Add a unit, such as 2Gi/);
   await here.quota({ 'requests.storage': '5Gi' });
   const grow = (size: string) => perform(worker, { type: 'grow', set, template: 'data', size });
   await assert.rejects(grow('3Gi'), /Quota exceeded: requests.storage\. Enter at most 2Gi/);

@@ -5,6 +5,7 @@ import { loadAll } from 'js-yaml';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { eventually, untilPasses } from '../../../dev/lib/waiting.ts';
+import type { RawObject } from '../../../src/kube/api/types.ts';
 import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import type { Plan } from '../../../src/plans/plan.ts';
@@ -122,8 +123,8 @@ describe('a change of version', () => {
   test('Edit Workload warns, too', async (t) => {
     const { here, worker } = await start(t);
     const set = await here.create('db', mongo('8'));
-    const base = (await here.get<object>('sts', 'db')) ?? assert.fail('no set');
-    const edited = JSON.parse(JSON.stringify(base).replaceAll('mongo:8', 'mongo:9')) as object;
+    const base = (await here.get<RawObject>('sts', 'db')) ?? assert.fail('no set');
+    const edited = JSON.parse(JSON.stringify(base).replaceAll('mongo:8', 'mongo:9')) as RawObject;
     assert.deepEqual(dataRisks(await planOf(worker, { type: 'edit', set, base, edited })), [
       'database-version',
     ]);

@@ -7,7 +7,11 @@ import { isReady, type Live, type Observer, View } from '../prediction/observer.
 
 const POOL = 'kubesets.test/drain-pool';
 const HOSTNAME = 'kubernetes.io/hostname';
-const PATIENCE = 120_000;
+/**
+ * If a pod is re-created before the disruption controller has seen its eviction, the budget counts its
+ * successor as disrupted for two minutes (`DeletionTimeout` in pkg/controller/disruption).
+ */
+const PATIENCE = 180_000;
 
 export interface Member {
   /** The index of its node. */

@@ -167,6 +167,7 @@ test(`drains end as predicted, with seed ${seed}`, { concurrency: 8 }, async (t)
         world,
         dialog: dialogText(plan),
         left: pool.podsOn(0),
+        budgets: pool.view.all('PodDisruptionBudget').map(({ status }) => status),
         progress: messages.get(pool.namespace),
       };
       throw new Error(`${(error as Error).message}\n${JSON.stringify(details)}`, { cause: error });

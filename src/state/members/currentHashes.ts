@@ -1,11 +1,6 @@
 import type { DaemonSet, Pod } from '../objects/objects.ts';
 import type { TemplateHistory } from '../objects/podEvidence.ts';
-import { ageBeside, podsByNode } from './member.ts';
-
-/** Returns the generation of the DaemonSet's template that the pod was created from, or NaN. */
-export function templateGenerationOf({ meta }: Pod): number {
-  return Number(meta.labels['pod-template-generation']);
-}
+import { ageBeside, podsByNode, templateGenerationOf } from './member.ts';
 
 /**
  * Returns the `controller-revision-hash` of a DaemonSet's template, which its status lacks. The result is

@@ -75,7 +75,7 @@ export function podsAt(view: PodIndex, namespace: string, member: Member): reado
 /** Returns undefined for the current pod of a node. Another pod is compared with it by age. */
 export function ageBeside(pod: Pod, current: Pod = pod): PodAge | undefined {
   if (pod === current) return undefined;
-  return pod.meta.created < current.meta.created ? 'old' : 'new';
+  return oldestFirst(pod, current) < 0 ? 'old' : 'new';
 }
 
 /** Identifies a node's second pod among the members of its set. No node has a name with a slash. */
@@ -110,15 +110,25 @@ function currentFirst(a: Pod, b: Pod): number {
   return (
     Number(a.meta.deleting !== undefined) - Number(b.meta.deleting !== undefined) ||
     Number(a.nodeName === undefined) - Number(b.nodeName === undefined) ||
-    a.meta.created - b.meta.created ||
+    oldestFirst(a, b) ||
     compareNames(a.meta.name, b.meta.name)
   );
+}
+
+/** Returns the generation of the DaemonSet's template that the pod was created from, or NaN. */
+export function templateGenerationOf({ meta }: Pod): number {
+  return Number(meta.labels['pod-template-generation']);
+}
+
+/** Creation times are whole seconds, within which a DaemonSet can get another template. */
+function oldestFirst(a: Pod, b: Pod): number {
+  return a.meta.created - b.meta.created || templateGenerationOf(a) - templateGenerationOf(b) || 0;
 }
 
 /** Returns the UIDs of the older pods of a pod's member. With maxSurge, they can outlive it. */
 export function predecessorsOf(view: PodIndex, pod: Pod): readonly string[] {
   return podsAt(view, pod.meta.namespace, memberOf(pod))
-    .filter(({ meta }) => meta.created < pod.meta.created)
+    .filter((other) => oldestFirst(other, pod) < 0)
     .map(({ meta }) => meta.uid);
 }
 

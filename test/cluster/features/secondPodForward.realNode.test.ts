@@ -136,7 +136,7 @@ describe('a port forward to the new pod of a node', { skip }, () => {
     assert.deepEqual([await answerOf(toNode), await answerOf(toPod)], [oldName, newName]);
 
     await kubectl(`exec ${newName} -- touch /tmp/ready`);
-    await kubectl(`wait --for=delete pod/${oldName} --timeout=120s`);
+    await kubectl(`wait --for=delete pod/${oldName}`);
     assert.deepEqual([await answerOf(toNode), await answerOf(toPod)], [newName, newName]);
 
     await kubectl(`delete pod ${newName}`);

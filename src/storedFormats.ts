@@ -11,9 +11,15 @@ import {
   optional,
   type Shape,
 } from './base/shapes.ts';
+import type { StoredHints } from './features/editor/render/renderings.ui.ts';
 import type { Volume } from './features/files/protocol.ts';
+import type { StoredVolumes } from './features/files/unclosedVolumes.ui.ts';
 import type { StartForward } from './features/forward/protocol.ts';
+import type { StoredForwards } from './features/forward/rememberForwards.ui.ts';
+import type { StoredChoices } from './host/choices.ts';
+import type { StoredIds } from './host/clusterIds.ts';
 import { eachEntry, eachItem, type Formats, whole } from './host/storedState.ts';
+import type { StoredSets } from './operations/volumes/savedSets.ui.ts';
 import type { SavedSet } from './plans/model/savedSet.ts';
 
 // Every later release must open what a release has stored: see "Stored state" in docs/architecture.md.
@@ -69,7 +75,7 @@ const savedSet = objectWith<SavedSet>({
   savedAt: optional(isNumber),
 });
 
-export const workspaceFormats: Formats = {
+export const workspaceFormats: Formats<StoredForwards & StoredVolumes & StoredChoices> = {
   forwards: eachItem(entryOf(forward)),
   unclosedVolumes: eachItem(entryOf(volume)),
   context: whole(isString),
@@ -82,7 +88,7 @@ export const workspaceFormats: Formats = {
   'remoteChart.*': whole(objectWith({ repository: isString, name: isString, version: isString })),
 };
 
-export const globalFormats: Formats = {
+export const globalFormats: Formats<StoredSets & StoredIds & StoredHints> = {
   replacements: eachItem(savedSet),
   'kubesets.clusterIds': eachEntry(isString, isString),
   helmMentioned: whole(exactly(true)),

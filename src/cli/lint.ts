@@ -16,8 +16,7 @@ import { type BuildResults, mergedOverlays, reconcileWithBuilds } from '../manif
 import { isValidated } from '../manifests/schema/kinds.ts';
 import { newestVersion, versionText } from '../manifests/schema/versions.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
-import type { Kustomizations } from '../manifests/workspace/kustomizations.ts';
-import { kustomizationsIn } from '../manifests/workspace/scope.ts';
+import { modelOf, type RepositoryModel } from '../manifests/workspace/repository/model.ts';
 import { isKustomization, kustomizationNames } from '../manifests/yaml/kustomization.ts';
 import { type Manifest, parse } from '../manifests/yaml/parse.ts';
 import type { BuildOutput } from '../render/buildOutput.ts';
@@ -103,13 +102,13 @@ class LintRun {
     const charts = await this.#findCharts();
     this.#findPlainFiles(charts);
     const scope = [...this.#plain.values(), ...(await this.#otherKustomizations())];
-    const kustomizations = kustomizationsIn(scope);
+    const model = modelOf(scope);
     this.#hasFlux = scope.some(({ manifest }) => manifest.text.includes('kustomize.toolkit.fluxcd.io/v'));
-    const overlays = new Set([...this.#plain.keys()].flatMap((uri) => kustomizations.outermost(uri)));
+    const overlays = new Set([...this.#plain.keys()].flatMap((uri) => model.outermost(uri)));
     const build = (uri: string): Promise<BuildOutput> =>
       this.#renderer.kustomization(dirname(fileURLToPath(uri)));
     for (const [uri, built] of startAhead(overlays, build)) await this.#lintKustomization(uri, built);
-    for (const file of this.#plain.values()) await this.#lintFile(file, scope, kustomizations);
+    for (const file of this.#plain.values()) await this.#lintFile(file, scope, model);
     // The defaults of a chart aren't what its releases apply.
     const wanted = charts.filter((folder) => !this.#released.has(folder) || this.#isNamed(folder));
     const values = this.#options.values.map((path) => resolve(path));
@@ -159,11 +158,11 @@ class LintRun {
     try {
       const output = await built;
       this.#addBuild(output, this.#plain.has(uri));
-      const kustomizations = kustomizationsIn([...output.build.sources.values()]);
+      const model = modelOf([...output.build.sources.values()]);
       const gap = output.skippedSources.find(({ chart }) => chart === undefined);
       for (const file of output.build.sources.values()) {
         if (!gap && (this.#plain.has(uri) || this.#plain.has(file.uri)))
-          this.#addBuilt(file, kustomizations.listsAsPatch(file.uri));
+          this.#addBuilt(file, model.listsAsPatch(file.uri));
         if (gap && isKustomization(file.uri)) this.#coverage.skipPath(this.#nameOf(file.uri), gap.reason);
       }
     } catch (error) {
@@ -200,27 +199,23 @@ class LintRun {
       if (objectsOf(manifest).some(declaresRelease)) this.#coverage.check(uri);
   }
 
-  async #lintFile(
-    file: NamedFile,
-    scope: readonly ManifestFile[],
-    kustomizations: Kustomizations,
-  ): Promise<void> {
+  async #lintFile(file: NamedFile, scope: readonly ManifestFile[], model: RepositoryModel): Promise<void> {
     const { uri, manifest } = file;
     const own = lint(file, scope, this.#lint);
-    const isUsed = kustomizations.outermost(uri).length > 0;
-    const isWhole = !isUsed && !isKustomization(uri) && !kustomizations.listsAsPatch(uri);
+    const isUsed = model.outermost(uri).length > 0;
+    const isWhole = !isUsed && !isKustomization(uri) && !model.listsAsPatch(uri);
     const mayBePatched = this.#hasFlux && own.some(({ severity }) => severity === 'error');
     if (isWhole && (mayBePatched || needsRendering(manifest)))
       this.#addBuild(await this.#renderer.manifest(file), true);
-    const findings = reconcileWithBuilds(file, own, kustomizations, this.#verdicts.get(uri) ?? []);
+    const findings = reconcileWithBuilds(file, own, model, this.#verdicts.get(uri) ?? []);
     for (const finding of findings) addTo(this.#findings, uri, finding);
-    this.#countFile(file, findings.length > 0, kustomizations);
+    this.#countFile(file, findings.length > 0, model);
   }
 
-  #countFile(file: NamedFile, hasFindings: boolean, kustomizations: Kustomizations): void {
+  #countFile(file: NamedFile, hasFindings: boolean, model: RepositoryModel): void {
     const { uri, name, manifest } = file;
     if (isKustomization(uri)) {
-      if (kustomizations.outermost(uri).length === 0)
+      if (model.outermost(uri).length === 0)
         this.#coverage.skipPath(name, 'a component that no kustomization.yaml includes');
       return;
     }
@@ -228,7 +223,7 @@ class LintRun {
     const reason = hasFindings ? undefined : whySkipped(file);
     if (reason === undefined) this.#coverage.check(uri);
     else this.#coverage.skipPath(name, reason);
-    if (kustomizations.listsAsPatch(uri)) return;
+    if (model.listsAsPatch(uri)) return;
     this.#coverage.addObjects(uri, objectsOf(manifest));
     this.#coverage.skipPart(
       name,

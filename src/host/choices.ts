@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { NamespacesByContext } from '../state/protocol.ts';
+import type { Stored } from './storedState.ts';
 
 /** How a chart is rendered. */
 interface ChartChoice<File = vscode.Uri> {
@@ -10,21 +11,32 @@ interface ChartChoice<File = vscode.Uri> {
 
 type RemoteChartChoice = Readonly<Record<'repository' | 'name' | 'version', string>>;
 
+export interface StoredChoices {
+  readonly context: string;
+  readonly namespaces: readonly string[];
+  readonly namespacesByContext: NamespacesByContext;
+  readonly [context: `overlays.${string}`]: readonly string[];
+  readonly [system: `scaffold.${string}`]: Readonly<Record<string, string>>;
+  readonly lastScaffold: string;
+  readonly charts: Readonly<Record<string, ChartChoice<string>>>;
+  readonly [file: `remoteChart.${string}`]: RemoteChartChoice;
+}
+
 /**
  * The user's choices for this workspace, such as the context, namespaces and scaffold answers.
  * VS Code stores them outside the workspace folders, so a repository can't change them. The kubeconfig is
  * never modified.
  */
 export class Choices {
-  readonly #memento: vscode.Memento;
+  readonly #memento: Stored<StoredChoices>;
 
-  constructor(memento: vscode.Memento) {
+  constructor(memento: Stored<StoredChoices>) {
     this.#memento = memento;
   }
 
   /** The selected context, or undefined to use the kubeconfig's current context. */
   get context(): string | undefined {
-    return this.#memento.get<string>('context');
+    return this.#memento.get('context');
   }
 
   /**
@@ -32,45 +44,39 @@ export class Choices {
    * context until the user selects another context or other namespaces.
    */
   get namespaces(): readonly string[] | undefined {
-    return this.#memento.get<string[]>('namespaces');
+    return this.#memento.get('namespaces');
   }
 
   get namespacesByContext(): NamespacesByContext {
-    return this.#memento.get<NamespacesByContext>('namespacesByContext') ?? [];
+    return this.#memento.get('namespacesByContext') ?? [];
   }
 
   /** `previous` is the context that the window has used until now, if any. */
   async setContext(context: string, previous: string | undefined): Promise<void> {
     if (this.namespaces) await this.setNamespaces(previous ?? context, this.namespaces);
-    const { overlays } = this;
     await this.#memento.update('context', context);
-    if (context === previous) await this.#memento.update(this.#overlaysKey, overlays.map(String));
   }
 
   /** An empty list selects all namespaces. */
   async setNamespaces(context: string, namespaces: readonly string[]): Promise<void> {
     const others = this.namespacesByContext.filter(([name]) => name !== context);
-    const all = namespaces.length > 0 ? [...others, [context, namespaces]] : others;
+    const all = namespaces.length > 0 ? [...others, [context, namespaces] as const] : others;
     await this.#memento.update('namespacesByContext', all);
     await this.#memento.update('namespaces', undefined);
   }
 
-  /** The folders of the overlays that the user has chosen in the selected context, the latest first. */
-  get overlays(): readonly vscode.Uri[] {
-    return this.#memento.get<string[]>(this.#overlaysKey)?.map((uri) => vscode.Uri.parse(uri)) ?? [];
+  /** Returns the IDs of the deployments that were chosen in a context, or in none, the latest first. */
+  overlaysIn(context = ''): readonly string[] {
+    return this.#memento.get(`overlays.${context}`) ?? [];
   }
 
-  async preferOverlay(folder: vscode.Uri): Promise<void> {
-    await this.#memento.update(this.#overlaysKey, [...new Set([folder, ...this.overlays].map(String))]);
-  }
-
-  get #overlaysKey(): string {
-    return `overlays.${this.context ?? ''}`;
+  async preferOverlay(context: string | undefined, id: string): Promise<void> {
+    await this.#memento.update(`overlays.${context ?? ''}`, [...new Set([id, ...this.overlaysIn(context)])]);
   }
 
   /** Returns the last answers for a system. */
   scaffold(system: string): Readonly<Record<string, string>> {
-    return this.#memento.get<Record<string, string>>(`scaffold.${system}`) ?? {};
+    return this.#memento.get(`scaffold.${system}`) ?? {};
   }
 
   /** Saves the answers for a system. Passwords are generated, so they are never among the saved answers. */
@@ -80,7 +86,7 @@ export class Choices {
 
   /** The file that was scaffolded last. */
   get lastScaffold(): vscode.Uri | undefined {
-    const uri = this.#memento.get<string>('lastScaffold');
+    const uri = this.#memento.get('lastScaffold');
     return uri === undefined ? undefined : vscode.Uri.parse(uri);
   }
 
@@ -129,7 +135,7 @@ export class Choices {
     }));
     const remote = this.#memento.keys().flatMap((key) => {
       const file = /^remoteChart\.(.*)/.exec(key)?.[1];
-      const chart = file && this.#memento.get<RemoteChartChoice>(key);
+      const chart = file && this.#memento.get(`remoteChart.${file}`);
       return chart ? { chart, values: [pathOf(file)] } : [];
     });
     return [...local, ...remote];

@@ -45,6 +45,7 @@ export class LiveCluster extends DisposableStore {
   readonly #deps: Deps;
   readonly #changed = this.add(new Emitter<void>());
   #live: LiveContext | undefined;
+  #context: string | undefined;
   /** Increases when the cluster or its namespace changes, so that late responses are discarded. */
   #epoch = 0;
 
@@ -54,13 +55,18 @@ export class LiveCluster extends DisposableStore {
   constructor(deps: Deps) {
     super();
     this.#deps = deps;
-    this.add(deps.worker.on(connectionChanged, (state) => this.#setLive(liveIn(state))));
-    this.add(deps.worker.onDidDie(() => this.#setLive(undefined)));
+    this.add(deps.worker.on(connectionChanged, (state) => this.#set(liveIn(state), state.context)));
+    this.add(deps.worker.onDidDie(() => this.#set(undefined, undefined)));
   }
 
   /** Undefined before a view is opened, in Restricted Mode, and while the connection is down. */
   get live(): LiveContext | undefined {
     return this.#live;
+  }
+
+  /** The window's context, also without a connection. Undefined until the worker has read the kubeconfig. */
+  get context(): string | undefined {
+    return this.#context;
   }
 
   version(timeout?: number): Promise<string | undefined> {
@@ -93,9 +99,10 @@ export class LiveCluster extends DisposableStore {
     return this.#ask(lookups.placementPreview, { podSpec }, timeout);
   }
 
-  #setLive(live: LiveContext | undefined): void {
+  #set(live: LiveContext | undefined, context: string | undefined): void {
     const before = this.#live;
-    if (JSON.stringify(before) === JSON.stringify(live)) return;
+    if (JSON.stringify(before) === JSON.stringify(live) && context === this.#context) return;
+    this.#context = context;
     this.#live = live;
     if (
       before?.context !== live?.context ||

@@ -1,3 +1,4 @@
+import type { OverlaySet } from '../manifests/workspace/repository/sets.ts';
 import { request } from '../rpc/messages.ts';
 
 /** A file that a chart or kustomization is made of. */
@@ -64,17 +65,6 @@ export interface RenderedKustomization extends Rendered {
   readonly files: readonly string[];
   /** Why nothing was built although it may be valid, as when its downloads can't be determined. */
   readonly uncertainty?: string;
-}
-
-/** A StatefulSet or DaemonSet with its final name and namespace. */
-export interface OverlaySet {
-  readonly kind: string;
-  readonly namespace: string | undefined;
-  readonly name: string;
-  /** The resource and the patches that it is made from, with the name and namespace that they have. */
-  readonly origins: readonly (Pick<OverlaySet, 'namespace' | 'name'> & { readonly uri: string })[];
-  /** True if a patch may change it. */
-  readonly isPatched: boolean;
 }
 
 export const renderRequests = {

@@ -5,14 +5,14 @@ import { hasCode, UserError, withRemedy } from '../base/errors.ts';
 import type { Env } from '../kube/auth/types.ts';
 import { canChange } from '../manifests/lint/sources.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
-import { kustomizationsIn } from '../manifests/workspace/scope.ts';
+import { modelOf } from '../manifests/workspace/repository/model.ts';
 import { isKustomization } from '../manifests/yaml/kustomization.ts';
 import { type ScalarNode, scalarsIn, stringAt } from '../manifests/yaml/nodes.ts';
 import { parse } from '../manifests/yaml/parse.ts';
 import { replacePlaceholders } from '../manifests/yaml/placeholders.ts';
 import { type Applied, type Build, BuildOutput } from './buildOutput.ts';
 import { foldersAround, readTextFile } from './files.worker.ts';
-import { type Applier, findAppliers } from './gitops/appliers.worker.ts';
+import { type ApplierChanges, findAppliers } from './gitops/appliers.worker.ts';
 import type { DeclaredRelease } from './gitops/declaredRelease.ts';
 import { helmChartsIn, releasesIn } from './gitops/releases.worker.ts';
 import { substituted } from './gitops/substitution.ts';
@@ -91,7 +91,7 @@ export class Renderer {
     // A large repository takes about as long to search as a build takes.
     const runs = [
       kustomize({ folder, workspace, approved: [] }, env, signal),
-      findAppliers(folder, repository),
+      findAppliers(pathToFileURL(join(folder, 'kustomization.yaml')).href, repository),
     ] as const;
     // The search for a cancelled build must not overlap with the next one.
     await Promise.allSettled(runs);
@@ -119,14 +119,14 @@ export class Renderer {
     const path = fileURLToPath(file.uri);
     const repository = await this.#deps.repositories.around(dirname(path), this.#deps.workspace);
     const build = { output: file, sources: new Map([[file.uri, file]]), skippedSources: [] };
-    return this.#applied(build, repository, await findAppliers(path, repository), before);
+    return this.#applied(build, repository, await findAppliers(file.uri, repository), before);
   }
 
   /** Adds Flux's variables and the releases to a build. */
   async #applied(
     build: Omit<Build, 'applied'>,
     repository: Repository,
-    appliers: readonly Applier[],
+    appliers: readonly ApplierChanges[],
     before: BuildOutput | undefined,
   ): Promise<BuildOutput> {
     const skippedSources = [...build.skippedSources];
@@ -204,13 +204,13 @@ async function findDeclarationsInSources(
   repository: Repository,
 ): Promise<readonly Declaration[]> {
   const files = [...sources.values()];
-  const kustomizations = kustomizationsIn(files);
+  const model = modelOf(files);
   const roots = files.filter(({ uri }) => isKustomization(uri)).map(rootOf);
   const found: Declaration[] = [];
-  for (const file of files.filter(({ uri }) => !kustomizations.listsAsPatch(uri))) {
+  for (const file of files.filter(({ uri }) => !model.listsAsPatch(uri))) {
     const { uri } = file;
     const around = { file, repository };
-    const mayChange = kustomizations.around(uri).some(({ node }) => canChange(node, undefined, ''));
+    const mayChange = model.around([uri]).some(({ node }) => canChange(node, undefined, ''));
     for (const release of await (isKustomization(uri) ? helmChartsIn(around, roots) : releasesIn(around)))
       found.push({ uri, release: mayChange ? { ...release, isPatched: true } : release });
   }

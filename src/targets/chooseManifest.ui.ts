@@ -14,18 +14,22 @@ import { MANIFEST_FILE } from './target.ui.ts';
  */
 export async function chooseManifest(title: string, preferred: vscode.Uri | undefined): Promise<vscode.Uri> {
   const uris = await manifestsInTabs();
-  if (uris.length > 1) {
-    const rank = (uri: vscode.Uri): number => (String(uri) === String(preferred) ? 0 : 1);
-    const choices = uris
-      .toSorted((a, b) => rank(a) - rank(b))
-      .map((uri) => ({ label: vscode.workspace.asRelativePath(uri), uri }));
-    const choice = await pick(choices, { title, placeHolder: vscode.l10n.t('Select a manifest') });
-    return choice.uri;
-  }
-  if (uris[0]) return uris[0];
+  const rank = (uri: vscode.Uri): number => (String(uri) === String(preferred) ? 0 : 1);
+  if (uris.length > 0)
+    return chooseAmong(
+      title,
+      uris.toSorted((a, b) => rank(a) - rank(b)),
+    );
   const files = await vscode.window.showOpenDialog({ title, filters: { YAML: ['yaml', 'yml'] } });
   if (!files?.[0]) throw cancelled();
   return files[0];
+}
+
+/** Asks unless there is only one. @throws UserError (`cancelled`) */
+export async function chooseAmong(title: string, uris: readonly vscode.Uri[]): Promise<vscode.Uri> {
+  if (uris.length === 1 && uris[0]) return uris[0];
+  const choices = uris.map((uri) => ({ label: vscode.workspace.asRelativePath(uri), uri }));
+  return (await pick(choices, { title, placeHolder: vscode.l10n.t('Select a manifest') })).uri;
 }
 
 async function manifestsInTabs(): Promise<readonly vscode.Uri[]> {

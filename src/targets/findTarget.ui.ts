@@ -7,18 +7,21 @@ import { notify } from '../host/notify.ts';
 import { requireTrust } from '../host/trust.ts';
 import type { WorkerClient } from '../host/workerClient.ts';
 import { isKustomization } from '../manifests/yaml/kustomization.ts';
-import { looksLikeManifest } from '../manifests/yaml/looksLikeManifest.ts';
+import { isApplicable, looksLikeManifest } from '../manifests/yaml/looksLikeManifest.ts';
 import { parse } from '../manifests/yaml/parse.ts';
 import { stateRequests } from '../state/protocol.ts';
-import { chooseManifest } from './chooseManifest.ui.ts';
+import { findChartFolder } from './chartFiles.ui.ts';
+import { chooseAmong, chooseManifest } from './chooseManifest.ui.ts';
+import type { Deployed } from './fileUse.ui.ts';
+import { overlayName } from './names.ui.ts';
 import { parseOutputUri } from './outputUri.ui.ts';
-import { overlayName, type Overlays } from './overlays.ui.ts';
-import { isUserFile, urisInFront } from './tabs.ui.ts';
+import type { Overlays } from './overlays.ui.ts';
+import { changesInFront, isUserFile, urisInFront, workingFileOf } from './tabs.ui.ts';
 import { type FileSource, MANIFEST_FILE, type Source, type Target } from './target.ui.ts';
 
 export interface TargetDeps {
   readonly worker: Pick<WorkerClient, 'request'>;
-  readonly choices: Pick<Choices, 'lastScaffold'>;
+  readonly choices: Pick<Choices, 'lastScaffold' | 'chartsWith'>;
   readonly overlays: Pick<Overlays, 'choose' | 'useOf'>;
   readonly differences: {
     /** Returns the target from which a side of a diff was made, if it is the diff of a manifest. */
@@ -46,13 +49,46 @@ export async function findTarget(
   // Don't ask for a file that can't be applied.
   requireTrust();
   const selection = await selectedFiles(clicked, selected);
-  if (selection.length > 0) return ofFiles(deps, selection, { isIndirect: false });
-  for (const uri of [...(clicked instanceof vscode.Uri ? [clicked] : []), ...urisInFront()]) {
+  if (selection.length > 0) return ofFiles(deps, selection, command, { isIndirect: false });
+  const inFront = [...(clicked instanceof vscode.Uri ? [clicked] : []), ...urisInFront()];
+  for (const uri of inFront) {
     const target = await ofTab(deps, uri, command);
     if (target) return target;
   }
-  const file = await chooseManifest(command.title, deps.choices.lastScaffold);
-  return ofFiles(deps, [file], { isIndirect: true });
+  const shown = await workingFiles(
+    deps,
+    inFront.length > 0 ? inFront.toReversed().slice(0, 1) : changesInFront(),
+  );
+  if (shown.length === 0) await assertNoManifestIn(inFront);
+  const file = await (shown.length > 0
+    ? chooseAmong(command.title, shown)
+    : chooseManifest(command.title, deps.choices.lastScaffold));
+  return ofFiles(deps, [file], command, { isIndirect: true });
+}
+
+/** Returns the manifests of which the tab shows versions, as in the diff of a commit or of staged changes. */
+async function workingFiles(
+  deps: TargetDeps,
+  versions: readonly vscode.Uri[],
+): Promise<readonly vscode.Uri[]> {
+  const files: vscode.Uri[] = [];
+  for (const version of versions) {
+    const file = await workingFileOf(version);
+    if (file && (await mayBeManifest(deps, file))) files.push(file);
+  }
+  return files;
+}
+
+/** With a manifest in front, the user would take the plan of another file for its plan. @throws UserError */
+async function assertNoManifestIn(uris: readonly vscode.Uri[]): Promise<void> {
+  for (const uri of uris) {
+    if (!(await showsManifest(uri))) continue;
+    throw new UserError({
+      code: 'invalid',
+      message: vscode.l10n.t("This tab doesn't show one of your files."),
+      remedy: vscode.l10n.t('Open the manifest, or copy the text into a new file.'),
+    });
+  }
 }
 
 /** Returns the names of the sources for a dialog, or undefined if they are the files that the user sees. */
@@ -84,7 +120,9 @@ async function ofTab(
   command: ManifestCommand,
 ): Promise<Target | undefined> {
   if (isUserFile(uri))
-    return (await mayBeManifest(deps, uri)) ? ofFiles(deps, [uri], { isIndirect: false }) : undefined;
+    return (await mayBeManifest(deps, uri))
+      ? ofFiles(deps, [uri], command, { isIndirect: false })
+      : undefined;
   // As a manifest, it would go to the current context, and overwrite the changes of others.
   if (uri.scheme === editScheme) {
     throw new UserError({
@@ -99,54 +137,107 @@ async function ofTab(
   return compared && { ...compared, isIndirect: true };
 }
 
-/** Includes broken manifests, so that the user gets their error instead of the plan of another file. */
 async function mayBeManifest({ overlays }: TargetDeps, uri: vscode.Uri): Promise<boolean> {
+  // A kustomization can use files of any kind, as for its generators.
+  const isInput = async (): Promise<boolean> => {
+    const use = await overlays.useOf(uri);
+    return (
+      use.type === 'strayPatch' || (use.type === 'deployed' && use.all.some((one) => one.isKustomization))
+    );
+  };
+  return (await showsManifest(uri)) || isInput();
+}
+
+/** Includes broken manifests, so that the user gets their error instead of the plan of another file. */
+async function showsManifest(uri: vscode.Uri): Promise<boolean> {
   const document = await vscode.workspace.openTextDocument(uri);
   if (['yaml', 'helm'].includes(document.languageId)) return true;
-  // A kustomization can use files of any kind, as for its generators.
-  if ((await overlays.useOf(uri)).type !== 'plain') return true;
   // A manifest can also be JSON, or pasted into an editor without a language.
   return ['json', 'plaintext'].includes(document.languageId) && looksLikeManifest(parse(document.getText()));
 }
 
-async function ofOutput(
-  { worker }: TargetDeps,
-  output: vscode.Uri,
-  { changes }: ManifestCommand,
-): Promise<Target> {
+async function ofOutput(deps: TargetDeps, output: vscode.Uri, command: ManifestCommand): Promise<Target> {
   const { type, uri } = parseOutputUri(output);
-  if (type === 'kustomization') {
-    const where = await worker.request(stateRequests.where);
-    return { sources: [{ type: 'overlay', uri }], where, isIndirect: true };
-  }
+  if (type === 'kustomization') return ofFiles(deps, [uri], command, { isIndirect: true, isExact: true });
   const message = vscode.l10n.t('This is the output of a Helm chart, with its hooks and without a release.');
-  if (changes || type !== 'chart') {
-    const remedy = vscode.l10n.t('Use Helm to install, upgrade or uninstall the release.');
-    throw new UserError({ code: 'invalid', message, remedy });
-  }
-  const advice = vscode.l10n.t('To compare the chart with its release, check the upgrade.');
-  void notify('information', `${message} ${advice}`, vscode.l10n.t('Check Upgrade with Cluster')).then(
-    (answer) => answer && vscode.commands.executeCommand('kubesets.checkUpgrade', output),
-  );
-  throw cancelled();
+  throw chartError(message, output, type === 'chart' && !command.changes);
 }
 
+/** Offers the check of the upgrade instead of a comparison. */
+function chartError(message: string, uri: vscode.Uri, compares: boolean): UserError {
+  const remedy = vscode.l10n.t('Use Helm to install, upgrade or uninstall the release.');
+  if (!compares) return new UserError({ code: 'invalid', message, remedy });
+  const advice = vscode.l10n.t('To compare the chart with its release, check the upgrade.');
+  void notify('information', `${message} ${advice}`, vscode.l10n.t('Check Upgrade with Cluster')).then(
+    (answer) => answer && vscode.commands.executeCommand('kubesets.checkUpgrade', uri),
+  );
+  return cancelled();
+}
+
+/** Returns whether a file is a template or has values, so that only Helm can make objects of it. */
+async function isForHelm({ choices }: TargetDeps, uri: vscode.Uri): Promise<boolean> {
+  if (choices.chartsWith(uri).length === 0 && !(await findChartFolder(uri))) return false;
+  return !isApplicable(parse((await vscode.workspace.openTextDocument(uri)).getText()));
+}
+
+/** With `isExact`, a folder stands for its own kustomization, even if overlays build on that. */
 async function ofFiles(
-  { worker, overlays }: TargetDeps,
+  deps: TargetDeps,
   selection: readonly vscode.Uri[],
-  { isIndirect }: Pick<Target, 'isIndirect'>,
+  { changes }: ManifestCommand,
+  { isIndirect, isExact = false }: Pick<Target, 'isIndirect'> & { readonly isExact?: boolean },
 ): Promise<Target> {
   const files = (await Promise.all(selection.map(filesIn))).flat();
-  const chosenOverlays = await overlays.choose(files.map(({ uri }) => uri));
+  const where = await deps.worker.request(stateRequests.where);
+  const deployments = await deps.overlays.choose(
+    files.map(({ uri }) => uri),
+    where.context,
+    isExact ? selection[0] : undefined,
+  );
+  const [first] = files;
+  if (files.length === 1 && first && !deployments[0]?.isKustomization && (await isForHelm(deps, first.uri)))
+    throw chartError(vscode.l10n.t('This file is part of a Helm chart.'), first.uri, !changes);
   const sources = files.map((file, i): Source => {
-    const uri = chosenOverlays[i];
-    return uri ? { type: 'overlay', uri } : file;
+    const deployed = deployments[i];
+    const forcedNamespace = deployed?.naming.namespace;
+    return deployed?.isKustomization
+      ? { type: 'overlay', uri: deployed.folder, forcedNamespace }
+      : { ...file, forcedNamespace };
   });
   return {
     sources: [...new Map(sources.map((source) => [String(source.uri), source])).values()],
-    where: await worker.request(stateRequests.where),
+    where: { ...where, namespace: commonNamespace(deployments, where.namespace) },
     isIndirect,
   };
+}
+
+/** Returns the namespace for objects without one. @throws UserError unless the deployments have the same */
+function commonNamespace(deployments: readonly (Deployed | undefined)[], assumed: string): string {
+  const namespaces = new Set<string>();
+  for (const deployed of deployments) {
+    const { namespace, defaultNamespace, prefix, suffix, isCertain = true } = deployed?.naming ?? {};
+    if (deployed && (prefix || suffix || !isCertain)) {
+      throw new UserError({
+        code: 'invalid',
+        message: vscode.l10n.t(
+          '{0} changes the names in {1}, or takes their namespace from a variable.',
+          deployed.tool ?? '',
+          overlayName(deployed.folder),
+        ),
+        remedy: vscode.l10n.t('Deploy them with {0}.', deployed.tool ?? ''),
+      });
+    }
+    namespaces.add(namespace ?? defaultNamespace ?? assumed);
+  }
+  if (namespaces.size <= 1) return [...namespaces][0] ?? assumed;
+  throw new UserError({
+    code: 'invalid',
+    message: vscode.l10n.t(
+      'The selected files are deployed to different namespaces: {0}.',
+      shortListText([...namespaces]),
+    ),
+    remedy: vscode.l10n.t('Select the files of one namespace at a time.'),
+  });
 }
 
 /** Returns a file itself. For a folder, returns its kustomization, or else its manifests. */

@@ -1,9 +1,16 @@
 import * as vscode from 'vscode';
+import { stateRequests } from '../state/protocol.ts';
+import type { TargetDeps } from './findTarget.ui.ts';
 import type { Overlays } from './overlays.ui.ts';
 
-/** *Select Overlay* sets the overlay that the CodeLenses and commands of a file are about. */
-export async function selectOverlay({ overlays }: { overlays: Overlays }, file?: unknown): Promise<void> {
+interface Deps extends Pick<TargetDeps, 'worker'> {
+  readonly overlays: Overlays;
+}
+
+/** *Select Overlay* sets the overlay of a file's CodeLenses and commands, in this context. */
+export async function selectOverlay({ overlays, worker }: Deps, file?: unknown): Promise<void> {
   if (!(file instanceof vscode.Uri)) return;
-  const use = await overlays.useOf(file);
-  if (use.type === 'overlays') await overlays.ask(file, use);
+  const { context } = await worker.request(stateRequests.where);
+  const use = await overlays.useOf(file, context);
+  if (use.type === 'deployed') await overlays.ask(file, use, context);
 }

@@ -8,9 +8,13 @@ import { withStatus } from '../host/notify.ts';
 import { pick } from '../host/quickInput.ts';
 import { requireTrust, workspacePaths } from '../host/trust.ts';
 import type { WorkerClient } from '../host/workerClient.ts';
-import { type OverlaySet, renderRequests } from '../render/protocol.ts';
-import type { SetInManifest } from '../state/protocol.ts';
-import { type FileUse, overlayName, type Overlays } from './overlays.ui.ts';
+import { renamed } from '../manifests/workspace/repository/naming.ts';
+import type { OverlaySet } from '../manifests/workspace/repository/sets.ts';
+import { renderRequests } from '../render/protocol.ts';
+import { type SetInManifest, stateRequests } from '../state/protocol.ts';
+import type { Deployed, FileUse } from './fileUse.ui.ts';
+import { overlayName } from './names.ui.ts';
+import type { Overlays } from './overlays.ui.ts';
 
 interface Deps {
   readonly worker: Pick<WorkerClient, 'request' | 'running'>;
@@ -28,6 +32,8 @@ export interface SetTarget extends SetInManifest {
 
 interface Build {
   sets: readonly OverlaySet[] | undefined;
+  /** The paths of the files that it has read. */
+  inputs: ReadonlySet<string>;
   isOutdated: boolean;
   isRunning: boolean;
 }
@@ -44,11 +50,21 @@ export class SetTargets extends DisposableStore {
   constructor(deps: Deps) {
     super();
     this.#deps = deps;
-    const invalidate = (): void => {
-      for (const build of this.#builds.values()) build.isOutdated = true;
-      if (this.#builds.size > 0) this.#changed.fire();
-    };
-    this.add(deps.onDidChangeFiles(invalidate));
+    this.add(deps.onDidChangeFiles(() => this.#invalidate(() => true)));
+  }
+
+  #invalidate(isAffected: (build: Build) => boolean): void {
+    const affected = [...this.#builds.values()].filter(isAffected);
+    for (const build of affected) build.isOutdated = true;
+    if (affected.length > 0) this.#changed.fire();
+  }
+
+  /** A build also reads files that aren't manifests, such as a `.env` file that feeds a replacement. */
+  #watchInputs(): void {
+    const changed = ({ fsPath }: vscode.Uri): void => this.#invalidate(({ inputs }) => inputs.has(fsPath));
+    const watcher = this.add(vscode.workspace.createFileSystemWatcher('**'));
+    for (const event of [watcher.onDidChange, watcher.onDidCreate, watcher.onDidDelete])
+      this.add(event(changed));
   }
 
   /**
@@ -58,8 +74,10 @@ export class SetTargets extends DisposableStore {
   known(file: vscode.Uri, use: FileUse, written: SetInManifest): readonly SetTarget[] | undefined {
     if (use.type === 'plain') return [written];
     if (use.type === 'strayPatch') return [];
-    const sets = use.chosen && this.#lastBuild(use.chosen);
-    return sets && madeFrom(sets, file, written);
+    const { chosen } = use;
+    if (!chosen?.isKustomization) return chosen && deployedBy(chosen, [written]);
+    const sets = this.#lastBuild(chosen);
+    return sets && deployedBy(chosen, madeFrom(sets, file, written));
   }
 
   /**
@@ -69,25 +87,30 @@ export class SetTargets extends DisposableStore {
   async resolve({ file, ...selection }: ManifestSelection): Promise<ManifestSelection> {
     if (!file) return selection;
     requireTrust();
-    const [overlay] = await this.#deps.overlays.choose([file]);
-    if (!overlay) return selection;
-    const written = selection.manifest;
-    const sets = await withStatus(vscode.l10n.t('Building {0}…', overlayName(overlay)), () =>
-      this.#request(overlay),
-    );
-    const { namespace, name } = await chooseSet(madeFrom(sets, file, written), written, overlay);
+    const { context } = await this.#deps.worker.request(stateRequests.where);
+    const [deployed] = await this.#deps.overlays.choose([file], context);
+    if (!deployed) return selection;
+    const [written, { folder }] = [selection.manifest, deployed];
+    const build = () =>
+      withStatus(vscode.l10n.t('Building {0}…', overlayName(folder)), () => this.#request(folder));
+    const sets = deployed.isKustomization ? madeFrom(await build(), file, written) : [written];
+    const { namespace, name } = await chooseSet(deployedBy(deployed, sets), written, folder);
     return { ...selection, manifest: { ...written, namespace, name } };
   }
 
-  #lastBuild(overlay: vscode.Uri): Build['sets'] {
-    const build = this.#builds.get(String(overlay)) ?? {
+  #lastBuild(deployed: Deployed): Build['sets'] {
+    const key = String(deployed.folder);
+    const build = this.#builds.get(key) ?? {
       sets: undefined,
+      inputs: new Set(),
       isOutdated: true,
       isRunning: false,
     };
     if (build.isOutdated && !build.isRunning && this.#deps.worker.running) {
-      this.#builds.set(String(overlay), build);
-      void pendingWork.track(this.#update(overlay, build));
+      if (this.#builds.size === 0) this.#watchInputs();
+      this.#builds.set(key, build);
+      build.inputs = new Set(deployed.inputs().map((uri) => vscode.Uri.parse(uri).fsPath));
+      void pendingWork.track(this.#update(deployed.folder, build));
     }
     return build.sets;
   }
@@ -111,6 +134,10 @@ export class SetTargets extends DisposableStore {
   }
 }
 
+function deployedBy({ naming }: Deployed, sets: readonly SetTarget[]): readonly SetTarget[] {
+  return naming.isCertain ? sets.map((set) => renamed(set, naming)) : [];
+}
+
 function madeFrom(
   sets: readonly OverlaySet[],
   file: vscode.Uri,
@@ -119,7 +146,7 @@ function madeFrom(
   const isWritten = ({ uri, name, namespace }: OverlaySet['origins'][number]): boolean =>
     name === written.name && namespace === written.namespace && vscode.Uri.parse(uri).fsPath === file.fsPath;
   return sets
-    .filter(({ kind, origins }) => kind === written.kind && origins.some(isWritten))
+    .filter(({ kind, origins, isCertain }) => isCertain && kind === written.kind && origins.some(isWritten))
     .map(({ namespace, name, isPatched }) => ({ kind: written.kind, namespace, name, isPatched }));
 }
 

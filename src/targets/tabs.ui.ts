@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { schemePrefix } from '../host/contributions.ts';
+import { exists } from '../host/files.ts';
 
 /**
  * Returns whether a URI is one of the user's own files: it is untitled, in the workspace, or can be saved.
@@ -32,6 +33,20 @@ export function urisInFront(): readonly vscode.Uri[] {
   const isOwn = ({ modified }: vscode.TabInputTextDiff): boolean => modified.scheme.startsWith(schemePrefix);
   const diff = diffs.length === 1 ? diffs[0] : (withCursor ?? diffs.find(isOwn));
   return [focused, diff?.modified].filter((uri) => uri !== undefined);
+}
+
+/** Returns the right sides of all diffs in the active tab. */
+export function changesInFront(): readonly vscode.Uri[] {
+  return diffsIn(vscode.window.tabGroups.activeTabGroup.activeTab?.input).map(({ modified }) => modified);
+}
+
+/** Returns the file of which a document is a version. Git and its like change only the scheme. */
+export async function workingFileOf(version: vscode.Uri): Promise<vscode.Uri | undefined> {
+  if (version.scheme.startsWith(schemePrefix)) return undefined;
+  const file = isUserFile(version) ? version : vscode.Uri.file(version.path);
+  const mayBeMeant =
+    file === version || version.scheme === 'git' || vscode.workspace.getWorkspaceFolder(file);
+  return mayBeMeant && (await exists(file)) ? file : undefined;
 }
 
 function diffsIn(input: unknown): readonly vscode.TabInputTextDiff[] {

@@ -4,8 +4,13 @@ import type { Where } from '../state/protocol.ts';
 /** The files that `kubectl apply -f` reads from a folder. */
 export const MANIFEST_FILE = /\.(?:ya?ml|json)$/i;
 
+interface Applied {
+  /** The namespace into which Flux or Argo CD moves all objects, whichever they have. */
+  readonly forcedNamespace?: string | undefined;
+}
+
 /** A manifest that is applied as it is written. */
-export interface FileSource {
+export interface FileSource extends Applied {
   readonly type: 'file';
   readonly uri: vscode.Uri;
   /** True for the files of a selected folder. As with kubectl, these may be empty. */
@@ -15,7 +20,7 @@ export interface FileSource {
 }
 
 /** A kustomization that is built. */
-export interface OverlaySource {
+export interface OverlaySource extends Applied {
   readonly type: 'overlay';
   /** The folder. */
   readonly uri: vscode.Uri;

@@ -99,6 +99,7 @@ const ofLive = (title: string, scheme: string) => async (window: JourneyWindow) 
   await untilActive(window, scheme);
 };
 
+const NOT_A_FILE = /This tab doesn't show one of your files/;
 const editable = { hasButton: true, hasLenses: true } as const;
 
 const tabs: Readonly<Record<string, Tab>> = {
@@ -160,14 +161,36 @@ const tabs: Readonly<Record<string, Tab>> = {
       await from('work.yaml', 'git.openHEADFile')(window);
       await untilActive(window, 'git');
     },
-    target: 'open',
+    target: 'work',
+  },
+  'the diff of staged changes': {
+    schemes: ['git'],
+    async open(window) {
+      await window.bridge.run(
+        async ({ commands, extensions, Uri }, path) => {
+          type Git = { getAPI(version: 1): { toGitUri(uri: unknown, ref: string): unknown } };
+          const git = extensions.getExtension<Git>('vscode.git')!.exports.getAPI(1);
+          await commands.executeCommand(
+            'vscode.diff',
+            ...['HEAD', ''].map((ref) => git.toGitUri(Uri.file(path), ref)),
+          );
+        },
+        join(window.folder, 'work.yaml'),
+      );
+      await untilActive(window, 'git');
+    },
+    target: 'work',
   },
   'an unknown read-only file': {
     schemes: ['fake-history'],
     open: fake('fake-history', 'readOnly', 'foreign'),
-    target: 'open',
+    target: NOT_A_FILE,
   },
-  'an unknown text': { schemes: ['fake-text'], open: fake('fake-text', 'text', 'foreign'), target: 'open' },
+  'an unknown text': {
+    schemes: ['fake-text'],
+    open: fake('fake-text', 'text', 'foreign'),
+    target: NOT_A_FILE,
+  },
   'the diff of one object': {
     schemes: [contributions.diffScheme],
     open: from('work.yaml', 'kubesets.diffManifest'),
@@ -188,12 +211,12 @@ const tabs: Readonly<Record<string, Tab>> = {
       await window.accept();
       await untilActive(window, contributions.diffScheme);
     },
-    target: 'open',
+    target: NOT_A_FILE,
   },
   'Show YAML': {
     schemes: [contributions.yamlScheme],
     open: ofLive('Show YAML', contributions.yamlScheme),
-    target: 'open',
+    target: NOT_A_FILE,
   },
   'a live edit': {
     schemes: [contributions.editScheme],
@@ -236,7 +259,7 @@ const tabs: Readonly<Record<string, Tab>> = {
   "a volume's file": {
     schemes: [contributions.filesScheme],
     open: fake(contributions.filesScheme, 'writable', 'foreign'),
-    target: 'open',
+    target: NOT_A_FILE,
   },
   "a rule's page": {
     schemes: [contributions.ruleScheme],

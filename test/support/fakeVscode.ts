@@ -203,17 +203,19 @@ export { CancellationTokenSource } from 'vscode-jsonrpc';
 
 export class Uri {
   readonly path: string;
+  readonly scheme: string;
 
-  constructor(path: string) {
+  constructor(path: string, scheme = 'file') {
     this.path = path;
+    this.scheme = scheme;
   }
 
   get fsPath(): string {
     return this.path;
   }
 
-  get scheme(): string {
-    return 'file';
+  static file(path: string): Uri {
+    return new Uri(path);
   }
 
   static parse(text: string): Uri {
@@ -225,7 +227,7 @@ export class Uri {
   }
 
   toString(): string {
-    return `file://${this.path}`;
+    return `${this.scheme}://${this.path}`;
   }
 }
 
@@ -235,7 +237,7 @@ export const workspace = {
   getWorkspaceFolder: () => undefined,
   asRelativePath: ({ path }: Uri) => path.slice(1),
   fs: {
-    isWritableFileSystem: () => true,
+    isWritableFileSystem: (scheme: string) => scheme === 'file',
     readFile: ({ path }: Uri) =>
       path in fake.files
         ? Promise.resolve(Buffer.from(fake.files[path] ?? ''))

@@ -6,7 +6,7 @@ import { UnclosedVolumes } from '../../src/features/files/unclosedVolumes.ui.ts'
 import { ForwardClient } from '../../src/features/forward/forwardClient.ts';
 import { isForwardId } from '../../src/features/forward/registry.worker.ts';
 import { ClusterIds } from '../../src/host/clusterIds.ts';
-import { StoredState } from '../../src/host/storedState.ts';
+import { type Formats, StoredState } from '../../src/host/storedState.ts';
 import { clusterId } from '../../src/kube/auth/clusterIdentity.ts';
 import type { ClusterIdentity } from '../../src/kube/auth/types.ts';
 import { SavedSets } from '../../src/operations/volumes/savedSets.ui.ts';
@@ -27,8 +27,8 @@ const { pausedChoices } = await import('../../src/features/forward/restoreForwar
 
 type Values = Record<string, unknown>;
 
-const fixture = (name: string): unknown =>
-  JSON.parse(readFileSync(new URL(`../fixtures/stored/1.0.0/${name}.json`, import.meta.url), 'utf8'));
+const fixture = (name: string, format = '1.0.0'): unknown =>
+  JSON.parse(readFileSync(new URL(`../fixtures/stored/${format}/${name}.json`, import.meta.url), 'utf8'));
 const released = { ...(fixture('workspaceState') as Values), ...(fixture('globalState') as Values) };
 const cluster = fixture('cluster') as {
   readonly fieldManager: string;
@@ -50,7 +50,7 @@ Object.assign(workspace, {
 function open(changed: Values = {}) {
   const memento = new FakeMemento({ ...released, ...changed });
   const logged: string[] = [];
-  const stored = (formats: typeof globalFormats) =>
+  const stored = <Values>(formats: Formats<Values>) =>
     new StoredState(memento, formats, (_, text) => logged.push(text));
   const [workspaceState, globalState] = [stored(workspaceFormats), stored(globalFormats)];
   const ignore = () => undefined;
@@ -64,7 +64,8 @@ function open(changed: Values = {}) {
     volumes: new UnclosedVolumes(workspaceState),
     savedSets: new SavedSets(globalState),
     clusterIds: new ClusterIds(globalState),
-    get: (key: string) => (key in globalFormats ? globalState : workspaceState).get(key),
+    get: (key: string) =>
+      (key in globalFormats ? globalState.get(key as never) : workspaceState.get(key as never)) as unknown,
   };
 }
 
@@ -108,9 +109,33 @@ test('finds the choices of 1.0.0', async () => {
   assert.equal(choices.selectedValues.length, 5);
 
   await choices.setContext('staging', 'prod');
-  await choices.preferOverlay(uri('staging'));
   assert.deepEqual(choices.namespacesByContext, [['prod', ['shop', 'monitoring']]]);
-  assert.deepEqual([choices.overlays, logged], [[uri('staging')], []]);
+  assert.deepEqual(logged, []);
+});
+
+test('opens the namespaces and overlays that format 2 stores for each context', () => {
+  const stored = fixture('workspaceState', 'format-2') as Values;
+  const { choices, get, logged } = open({ ...stored, namespaces: undefined });
+  for (const [key, value] of Object.entries(stored)) assert.deepEqual(get(key), value);
+  assert.deepEqual(choices.namespacesByContext, [
+    ['dev', ['shop-dev']],
+    ['prod', ['shop', 'monitoring']],
+  ]);
+  const overlays = (context?: string) => choices.overlaysIn(context).map((id) => id.split('/').at(-1));
+  assert.deepEqual(
+    [overlays('prod'), overlays('dev'), overlays()],
+    [['prod', 'staging'], ['dev'], ['staging']],
+  );
+  assert.deepEqual(logged, []);
+});
+
+test("doesn't store a value that it would drop at the next start", async () => {
+  const memento = new FakeMemento({});
+  const state = new StoredState(memento, workspaceFormats, assert.fail);
+  // @ts-expect-error The key has another type.
+  await assert.rejects(state.update('namespaces', 'shop'), /doesn't have its stored format/);
+  await assert.rejects(state.update('lastScaffold', 'no URI'), /doesn't have its stored format/);
+  assert.deepEqual(memento.values, {});
 });
 
 test('identifies servers and users like 1.0.0', () => {

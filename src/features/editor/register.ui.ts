@@ -29,6 +29,7 @@ import { registerCodeLenses } from './lensesAndActions/codeLenses.ui.ts';
 import { registerSetActions } from './lensesAndActions/setActions.ui.ts';
 import { registerManifestMenu } from './manifestMenu.ui.ts';
 import { registerRenderings, type RenderingsLoader } from './render/register.ui.ts';
+import type { RenderingsDeps } from './render/renderings.ui.ts';
 import { WorkspaceManifests } from './workspaceManifests.ui.ts';
 
 export interface EditorDeps {
@@ -39,7 +40,7 @@ export interface EditorDeps {
   readonly cluster: LiveCluster;
   readonly settings: Settings;
   readonly choices: Choices;
-  readonly globalState: vscode.Memento;
+  readonly globalState: RenderingsDeps['globalState'];
 }
 
 export interface Editor extends Disposable {
@@ -76,7 +77,13 @@ export function registerEditor(deps: EditorDeps): Editor {
     }),
   );
   const onDidChangeFiles = filesChanged.event;
-  const overlays = store.add(new Overlays({ choices, manifests: () => linter.allFiles(), onDidChangeFiles }));
+  const manifests = async (isComplete: boolean): Promise<readonly ManifestFile[]> => {
+    const completing = workspace.completeModel();
+    if (isComplete) await completing;
+    return linter.allFiles();
+  };
+  const context = (): string | undefined => choices.context ?? cluster.context;
+  const overlays = store.add(new Overlays({ choices, context, manifests, onDidChangeFiles }));
   const setTargets = store.add(new SetTargets({ worker, overlays, onDidChangeFiles, log }));
   const status = store.add(new LintStatus(linter, renderings));
   store.add(registerRuleDocs(vscode.Uri.joinPath(extensionUri, 'docs/rules')));

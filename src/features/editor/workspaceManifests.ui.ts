@@ -1,18 +1,21 @@
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
+import { UserError } from '../../base/errors.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { decodeText } from '../../base/text.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { isSnapshot } from '../../manifests/workspace/snapshots.ts';
 import { isKustomization, kustomizationNames } from '../../manifests/yaml/kustomization.ts';
-import { parse } from '../../manifests/yaml/parse.ts';
+import { MAX_MANIFEST_MB, parse } from '../../manifests/yaml/parse.ts';
 import type { WorkspaceSearch } from './workspaceSearch.ui.ts';
 
 const pattern = '**/*.{yaml,yml}';
 const excluded = '**/{node_modules,.git,vendor,dist}/**';
 
 const kustomizationPattern = `**/{${kustomizationNames.join()}}`;
+
+const SHAPES_MODEL = /apiVersion: ["']?(?:kustomize\.toolkit\.fluxcd\.io|argoproj\.io|builtin)/;
 
 /** The limit for indexed files, and again for those near each open file. Kustomizations don't count. */
 const mostFiles = 500;
@@ -44,6 +47,7 @@ export class WorkspaceManifests extends DisposableStore {
   #isComplete = true;
   readonly #included = new Set<string>();
   #reading: Promise<void> | undefined;
+  #completing: Promise<void> | undefined;
 
   readonly onDidChange = this.#changed.event;
 
@@ -102,6 +106,16 @@ export class WorkspaceManifests extends DisposableStore {
     await this.#reading;
   }
 
+  /** Also reads the files of Flux, Argo CD and Kustomize's plugins that the limit has left out. */
+  completeModel(): Promise<void> {
+    const read = async (): Promise<void> => {
+      await this.ready();
+      if (!this.#isComplete)
+        await this.#readNew(await vscode.workspace.findFiles(pattern, excluded), SHAPES_MODEL);
+    };
+    return (this.#completing ??= pendingWork.track(read()));
+  }
+
   get files(): Iterable<ManifestFile> {
     return this.#files.values();
   }
@@ -116,7 +130,13 @@ export class WorkspaceManifests extends DisposableStore {
       // Edits apply to the text in the editor, which may be unsaved.
       const content = documents.get(key)?.getText() ?? decodeText(await vscode.workspace.fs.readFile(uri));
       const isOtherJson = key.endsWith('.json') && !content.includes('"apiVersion"');
-      if (content.includes(text) && !isOtherJson) found.push({ uri: key, manifest: parse(content) });
+      const isLargeData = content.length > largestFile && !/\bkind["']?:/.test(content);
+      if (!content.includes(text) || isOtherJson || isLargeData) continue;
+      if (content.length > MAX_MANIFEST_MB << 20) {
+        const message = vscode.l10n.t('{0} is larger than {1} MB.', uri.path, MAX_MANIFEST_MB);
+        throw new UserError({ code: 'invalid', message });
+      }
+      found.push({ uri: key, manifest: parse(content) });
     }
     return found;
   }
@@ -131,23 +151,26 @@ export class WorkspaceManifests extends DisposableStore {
     await this.#readNew([...(await vscode.workspace.findFiles(kustomizationPattern, excluded)), ...found]);
   }
 
-  async #readNew(files: readonly vscode.Uri[]): Promise<void> {
+  async #readNew(files: readonly vscode.Uri[], wanted?: RegExp): Promise<void> {
     const before = this.#files.size;
     for (let start = 0; start < files.length && !this.isDisposed; start += BATCH_SIZE) {
       const batch = files.slice(start, start + BATCH_SIZE).filter((uri) => !this.#files.has(uri.toString()));
-      await Promise.all(batch.map((uri) => this.#read(uri)));
+      await Promise.all(batch.map((uri) => this.#read(uri, wanted)));
     }
     if (this.#files.size > before) this.#changed.fire();
   }
 
-  async #read(uri: vscode.Uri): Promise<void> {
+  /** With `wanted`, indexes the file only if its text matches. */
+  async #read(uri: vscode.Uri, wanted?: RegExp): Promise<void> {
     if (/\/(node_modules|\.git|vendor|dist)\//.test(uri.path) || isExcluded(uri)) return;
     if (isSnapshot(vscode.workspace.asRelativePath(uri, false))) return;
     if (await (await this.#searching()).isIgnored(uri)) return;
     const key = uri.toString();
     try {
       const bytes = await vscode.workspace.fs.readFile(uri);
-      const manifest = bytes.length > largestFile ? undefined : parse(decodeText(bytes));
+      const limit = isKustomization(key) ? MAX_MANIFEST_MB << 20 : largestFile;
+      const text = bytes.length > limit ? undefined : decodeText(bytes);
+      const manifest = text === undefined || wanted?.test(text) === false ? undefined : parse(text);
       const isRelevant =
         isKustomization(key) || manifest?.documents.some((document) => document.objects.length > 0);
       if (manifest && isRelevant) this.#files.set(key, { uri: key, manifest });

@@ -4,7 +4,7 @@ import { decodeText } from '../../base/text.ts';
 import { ifFound } from '../../host/files.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { GitIgnore } from '../../manifests/workspace/gitIgnore.ts';
-import { kustomizationsIn } from '../../manifests/workspace/scope.ts';
+import { modelOf } from '../../manifests/workspace/repository/model.ts';
 
 /** Selects the files of the workspace that are worth indexing. */
 export class WorkspaceSearch {
@@ -26,9 +26,7 @@ export class WorkspaceSearch {
     if (!vscode.workspace.getWorkspaceFolder(file)) return [];
     const folder = vscode.Uri.joinPath(file, '..');
     const entries = (await ifFound(vscode.workspace.fs.readDirectory(folder))) ?? [];
-    const applied = kustomizationsIn(known)
-      .around(file.toString())
-      .flatMap((kustomization) => [...kustomization.applied]);
+    const applied = [...modelOf(known).beside(file.toString())].flatMap((ring) => [...ring]);
     return [
       ...entries.map(([name]) => vscode.Uri.joinPath(folder, name)),
       ...[...new Set(applied)].map((uri) => vscode.Uri.parse(uri)),

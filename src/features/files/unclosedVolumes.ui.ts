@@ -1,20 +1,22 @@
-import type * as vscode from 'vscode';
+import type { Stored } from '../../host/storedState.ts';
 import type { Volume } from './protocol.ts';
 
 const KEY = 'unclosedVolumes';
 const MAX_VOLUMES = 20;
 
+export type StoredVolumes = Readonly<Record<typeof KEY, readonly (readonly [key: string, volume: Volume])[]>>;
+
 /** Remembers the volumes that the user hasn't closed, so that their editors can be saved after a reload. */
 export class UnclosedVolumes {
-  readonly #state: vscode.Memento;
+  readonly #state: Stored<StoredVolumes>;
 
-  constructor(workspaceState: vscode.Memento) {
+  constructor(workspaceState: Stored<StoredVolumes>) {
     this.#state = workspaceState;
   }
 
   /** The volumes by the key in their URIs, oldest first. */
   get all(): ReadonlyMap<string, Volume> {
-    return new Map(this.#state.get<[string, Volume][]>(KEY));
+    return new Map(this.#state.get(KEY));
   }
 
   /** Remembers a volume, or without one, forgets the key. */

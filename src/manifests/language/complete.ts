@@ -193,7 +193,7 @@ function writingAt({ document, object: steps }: Cursor, { file, scope }: Sources
   );
   const node = mapAt(found?.root, ...steps);
   const object = found?.objects.find((candidate) => candidate.node === node);
-  const namespace = scope.kustomizations.namespaceOf(file.uri) ?? stringAt(node, 'metadata', 'namespace');
+  const namespace = scope.repository.namespaceOf(file.uri, stringAt(node, 'metadata', 'namespace'));
   return { object, node, namespace };
 }
 

@@ -16,10 +16,10 @@ import { kindNamed } from '../schema/kinds.ts';
 import { isBuiltIn } from '../schema/references.ts';
 import { namedElsewhere } from '../workspace/elsewhere.ts';
 import type { ManifestFile } from '../workspace/file.ts';
-import type { Affixes } from '../workspace/kustomizations.ts';
 import { Names } from '../workspace/names.ts';
 import type { NameKind, Occurrence } from '../workspace/occurrence.ts';
-import { type Place, placesIn, possibleUses } from '../workspace/possibleUses.ts';
+import { type Place, placesIn, possibleUses, usesInTemplates } from '../workspace/possibleUses.ts';
+import type { Affixes } from '../workspace/repository/naming.ts';
 import { placesByOffset } from '../workspace/sharing.ts';
 import { setKey, setScalar } from '../yaml/edits.ts';
 import { type ManifestDocument, parse } from '../yaml/parse.ts';
@@ -80,13 +80,14 @@ export function renameable(names: Names, uri: string, offset: number): Occurrenc
 /** Throws if a YAML alias would carry the new name into an unrelated field. */
 function assertNotShared(target: Occurrence, same: readonly Occurrence[]): void {
   const places = new Map<ManifestDocument, ReadonlyMap<number, number> | undefined>();
+  const byPlace = Map.groupBy(same, ({ file, range }) => `${range.start} ${file.uri}`);
   for (const { file, object, range, written, qualifiedBy, part } of same) {
     // A host name with a namespace means the same in every field.
     if (qualifiedBy === 'host' || (part && target.kind === 'Namespace')) continue;
     const { document } = object;
     if (!places.has(document)) places.set(document, placesByOffset(file.manifest.text, document));
     const start = 'keyRange' in written ? written.keyRange.start : written.range.start;
-    const meant = same.filter((other) => other.file === file && other.range.start === range.start).length;
+    const meant = byPlace.get(`${range.start} ${file.uri}`)?.length;
     if (places.get(document)?.get(start) !== meant) {
       throw renameError(
         l10n.t('Can\'t rename "{0}": a YAML alias also uses it in an unrelated field.', target.name),
@@ -97,8 +98,8 @@ function assertNotShared(target: Occurrence, same: readonly Occurrence[]): void 
 }
 
 /**
- * Renames the name at an offset in all files. Throws a {@link UserError} if the new name is invalid or
- * already used. `files` must include every file that can contain the name.
+ * Renames the name at an offset in the files that are deployed with it. Throws a {@link UserError} if the new
+ * name is invalid or already used. `files` must include every file that can contain the name.
  */
 export function rename(files: readonly ManifestFile[], uri: string, offset: number, name: string): Renaming {
   const names = new Names(files);
@@ -107,19 +108,45 @@ export function rename(files: readonly ManifestFile[], uri: string, offset: numb
   const fault = name === '' ? l10n.t("it can't be empty") : checkOf(target.kind)(name);
   if (fault !== undefined) throw renameError(l10n.t('Invalid name "{0}": {1}.', name, fault));
   const same = names.same(target);
-  const edits = new Map<string, Map<number, TextEdit>>();
-  for (const occurrence of same) {
-    const { file, range } = occurrence;
-    const own = memo(edits, file.uri, () => new Map());
-    for (const edit of editsOf(occurrence, name)) own.set(range.start, edit);
-  }
-  const renaming = new Map([...edits].map(([file, own]) => [file, [...own.values()]]));
   assertUnused(names, same, name);
-  assertSameMeaning(files, same, renaming, name);
-  return renaming;
+  assertSameMeaning(files, same, editsByFile(same, name), name);
+  return editsByFile(partition(names, target).together, name);
 }
 
-/** Returns the edits that {@link rename} leaves to the user, because the word may mean something else. */
+/**
+ * Separates the uses that are deployed with the target, or with its definition there. The others may go to
+ * another cluster, which has its own object of that name.
+ */
+function partition(
+  names: Names,
+  target: Occurrence,
+): Readonly<Record<'together' | 'others', readonly Occurrence[]>> {
+  const same = names.same(target);
+  const known = new Map<string, readonly unknown[]>();
+  const deployersOf = ({ file: { uri } }: Occurrence) =>
+    memo(known, uri, () => names.repository.deployersOf(uri));
+  const deployedWith = (anchors: readonly Occurrence[]) => {
+    const deployers = new Set([...new Set(anchors.map(deployersOf))].flat());
+    return (occurrence: Occurrence): boolean => deployersOf(occurrence).some((one) => deployers.has(one));
+  };
+  const definitions = same.filter(({ role }) => role === 'definition').filter(deployedWith([target]));
+  const isTogether = deployedWith([target, ...definitions]);
+  const { together = [], others = [] } = Object.groupBy(same, (one) =>
+    isTogether(one) ? 'together' : 'others',
+  );
+  return { together, others };
+}
+
+function editsByFile(occurrences: readonly Occurrence[], name: string): Renaming {
+  const edits = new Map<string, Map<number, TextEdit>>();
+  for (const occurrence of occurrences) {
+    const own = memo(edits, occurrence.file.uri, () => new Map());
+    for (const edit of editsOf(occurrence, name)) own.set(occurrence.range.start, edit);
+  }
+  return new Map([...edits].map(([file, own]) => [file, [...own.values()]]));
+}
+
+/** Returns the edits that {@link rename} leaves to the user, because they may be about something else. */
 export function possibleRenames(
   files: readonly ManifestFile[],
   uri: string,
@@ -130,6 +157,8 @@ export function possibleRenames(
   const target = names.at(uri, offset);
   const edits = new Map<string, TextEdit[]>();
   if (!target || name === target.name) return edits;
+  for (const [file, own] of editsByFile(partition(names, target).others, name)) edits.set(file, [...own]);
+  for (const { file, range } of usesInTemplates(names, target)) addTo(edits, file.uri, { range, text: name });
   for (const { file, node, range } of possibleUses(names, target)) {
     // A whole value may need quotes.
     const isWhole = node.style === 'plain' && node.text === target.name;
@@ -198,7 +227,7 @@ function assertUnused(names: Names, same: readonly Occurrence[], name: string): 
       (occurrence.kind === 'port' && !occurrence.pod)
     )
       continue;
-    const existing = names.defined(occurrence.kind, occurrence).find((other) => other.name === name);
+    const existing = names.definitionNamed(name, occurrence);
     if (existing) throw inUse(name, existing);
   }
 }

@@ -50,7 +50,7 @@ export class ObjectContext implements RuleContext {
     this.object = object;
     this.document = object.document;
     this.partial =
-      scope.kustomizations.listsAsPatch(file.uri) ||
+      scope.repository.listsAsPatch(file.uri) ||
       (!options.isRendered && (set?.partial ?? isPartialWorkload(object)));
     this.set = this.partial ? undefined : set;
     this.file = file;

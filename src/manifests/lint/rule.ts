@@ -169,7 +169,7 @@ export function problemWithout(
  * aren't listed as resources.
  */
 export function isPatch({ file, scope, partial }: Pick<RuleContext, 'file' | 'scope' | 'partial'>): boolean {
-  return partial || scope.kustomizations.isPatch(file.uri);
+  return partial || scope.repository.isPatch(file.uri);
 }
 
 /** Turns an error into a warning if there is an uncertainty: a sentence about why it may not apply. */

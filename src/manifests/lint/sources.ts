@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { shortListText } from '../../base/listText.ts';
 import type { ManifestFile } from '../workspace/file.ts';
-import type { Kustomizations } from '../workspace/kustomizations.ts';
+import type { RepositoryModel } from '../workspace/repository/model.ts';
 import { TRANSFORMERS } from '../yaml/kustomization.ts';
 import { at, mapsAt, seqAt, stringAt, type YamlNode } from '../yaml/nodes.ts';
 import { type Finding, withUncertainty } from './rule.ts';
@@ -30,12 +30,12 @@ export function findingKey({ code, document, path, message }: Finding): string {
 export function reconcileWithBuilds(
   { uri, manifest }: ManifestFile,
   findings: readonly Finding[],
-  kustomizations: Kustomizations,
+  model: RepositoryModel,
   builds: readonly BuildResults[],
 ): readonly Finding[] {
-  const around = kustomizations.around(uri);
+  const around = model.around([uri]);
   if (around.length + builds.length === 0) return findings;
-  const areAllBuilt = builds.length > 0 && builds.length >= kustomizations.outermost(uri).length;
+  const areAllBuilt = builds.length > 0 && builds.length >= model.outermost(uri).length;
   const downgrade = (finding: Finding): Finding => {
     const shown = withUncertainty(finding, l10n.t('A kustomization may change this.'));
     const isLeftToOverlays = finding.code === 'field-required' && around.length > 1 && !areAllBuilt;
@@ -49,7 +49,7 @@ export function reconcileWithBuilds(
       return failing.length < builds.length ? inOverlays(finding, uri, failing) : finding;
     // The other fields that a rule reads may be in the patch's base, so only a build can confirm the finding.
     const readsOthers = finding.inputs !== undefined || finding.code in ruleInputs;
-    if (readsOthers && finding.severity !== 'error' && kustomizations.listsAsPatch(uri)) return [];
+    if (readsOthers && finding.severity !== 'error' && model.listsAsPatch(uri)) return [];
     const kind = stringAt(manifest.documents[finding.document]?.root, 'kind');
     const isRepaired = areAllBuilt && builds.every(({ remains }) => remains[key] === false);
     // Kustomize rewrites the YAML, so a build says nothing about a duplicate key.

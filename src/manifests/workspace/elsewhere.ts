@@ -3,10 +3,10 @@ import { kindNamed } from '../schema/kinds.ts';
 import { mapAt, stringAt, walk, type YamlNode } from '../yaml/nodes.ts';
 import type { ManifestFile } from './file.ts';
 import { namesIn } from './fileNames.ts';
-import type { WrittenKustomization } from './kustomizations.ts';
 import type { Names } from './names.ts';
 import { keyOf, type NameKind, type Occurrence } from './occurrence.ts';
-import { folderOf } from './scope.ts';
+import { type Layer, patchFilesOf } from './repository/layer.ts';
+import { folderOf, keyOf as keyOfUri } from './repository/uris.ts';
 
 const workloads: readonly NameKind[] = ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet'];
 const labels: readonly NameKind[] = ['labelKey', 'labelValue'];
@@ -40,14 +40,13 @@ export function namedElsewhere(
   const word = wholeWord(occurrence.name, '.-');
   const unread = names.files.find((file) => folders.has(folderOf(file.uri)) && word.test(unparsedText(file)));
   if (unread) return unread;
-  for (const kustomization of new Set([...uris].flatMap((uri) => names.kustomizations.around(uri)))) {
-    const { uri, patches: patching } = kustomization;
-    const file = names.files.find((other) =>
-      other.uri === uri
-        ? isInKustomization(kustomization, occurrence.kind, word)
-        : patching.has(other.uri) && isInPatch(other, occurrence, same, word),
-    );
-    if (file) return file;
+  const files = new Map(names.files.map((file) => [keyOfUri(file.uri), file]));
+  const known = new Set(same);
+  for (const layer of names.repository.around([...uris])) {
+    if (isInKustomization(layer, occurrence.kind, word)) return files.get(keyOfUri(layer.uri));
+    const patching = patchFilesOf(layer).flatMap((uri) => files.get(keyOfUri(uri)) ?? []);
+    const patch = patching.find((file) => isInPatch(file, occurrence, known, word));
+    if (patch) return patch;
   }
   return undefined;
 }
@@ -62,17 +61,17 @@ function unparsedText({ manifest }: ManifestFile): string {
 function isInPatch(
   file: ManifestFile,
   occurrence: Occurrence,
-  same: readonly Occurrence[],
+  same: ReadonlySet<Occurrence>,
   word: RegExp,
 ): boolean {
   // The file is a JSON patch (RFC 6902). Its target is in the kustomization.
   if (file.manifest.documents.every(({ objects }) => objects.length === 0))
     return word.test(file.manifest.text);
-  return (namesIn(file).byKey.get(keyOf(occurrence)) ?? []).some((other) => !same.includes(other));
+  return (namesIn(file).byKey.get(keyOf(occurrence)) ?? []).some((other) => !same.has(other));
 }
 
-function isInKustomization({ node }: WrittenKustomization, kind: NameKind, word: RegExp): boolean {
-  if (node.type !== 'map') return false;
+function isInKustomization({ node }: Layer, kind: NameKind, word: RegExp): boolean {
+  if (node?.type !== 'map') return false;
   return node.entries.some(({ key, value }) => {
     if (patches.has(key))
       return value.type === 'seq' && value.items.some((item) => isInItem(item.value, kind, word));

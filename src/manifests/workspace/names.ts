@@ -3,19 +3,20 @@ import { addTo } from '../../base/multiMap.ts';
 import { type MapNode, mapsAt, scalarAt } from '../yaml/nodes.ts';
 import { setOf } from '../yaml/objects.ts';
 import type { KubeObject } from '../yaml/parse.ts';
+import { Candidates, closest, hasNamespace, mayShareAnyNamespace, shared } from './closest.ts';
 import type { ManifestFile } from './file.ts';
 import { type FileNames, namesIn } from './fileNames.ts';
-import type { Affixes, Kustomizations } from './kustomizations.ts';
 import {
   type HostCondition,
   isClusterWide,
   keyOf,
-  type NameKind,
   type Occurrence,
   placeOf,
   type PodSelection,
 } from './occurrence.ts';
-import { closest, folderOf, kustomizationsIn, mayShareAnyNamespace, type Namespaces } from './scope.ts';
+import { modelOf, type Namespaces, type RepositoryModel } from './repository/model.ts';
+import { type Affixes, movedNamespace } from './repository/naming.ts';
+import { folderOf } from './repository/uris.ts';
 import { workloadOf } from './workloads.ts';
 
 /** The place from which a name is resolved. */
@@ -23,11 +24,21 @@ export interface NameContext extends Partial<Pick<Occurrence, 'namespace' | 'qua
   readonly file: ManifestFile;
 }
 
+/** The definitions of a name, without those that only patch another one. */
+interface DefinedObjects {
+  readonly candidates: Candidates<Occurrence>;
+  readonly byNamespace: ReadonlyMap<string | undefined, readonly Occurrence[]>;
+}
+
 /** Resolves the names in a set of files. Cheap to create, because the names in each file are cached. */
 export class Names {
   readonly files: readonly ManifestFile[];
-  readonly kustomizations: Kustomizations;
+  readonly repository: RepositoryModel;
   readonly #files: readonly FileNames[];
+  readonly #byUri: ReadonlyMap<string, FileNames>;
+  readonly #objects = new Map<string, DefinedObjects>();
+  readonly #labels = new Map<readonly Occurrence[], Candidates<Occurrence>>();
+  readonly #keptNames = new Map<Occurrence, Readonly<Record<'all' | 'unchanged', Namespaces>>>();
   readonly #selected = new Map<PodSelection, ReadonlySet<KubeObject>>();
   readonly #definitionsByOccurrence = new Map<Occurrence, readonly Occurrence[]>();
   readonly #definitions = new Map<string, readonly Occurrence[]>();
@@ -38,13 +49,13 @@ export class Names {
   constructor(files: readonly ManifestFile[]) {
     this.files = files;
     this.#files = files.map(namesIn);
-    this.kustomizations = kustomizationsIn(files);
+    this.#byUri = new Map(this.#files.map((names) => [names.file.uri, names]));
+    this.repository = modelOf(files);
   }
 
   /** Returns the names in a file. Host names are included only if they match an object. */
   in(uri: string): readonly Occurrence[] {
-    const names = this.#files.find(({ file }) => file.uri === uri);
-    return names?.all.filter((occurrence) => this.#isName(occurrence)) ?? [];
+    return this.#byUri.get(uri)?.all.filter((occurrence) => this.#isName(occurrence)) ?? [];
   }
 
   /** Returns the innermost name at an offset. Prefers a definition to a reference with the same range. */
@@ -60,20 +71,13 @@ export class Names {
     return found.sort((a, b) => size(a) - size(b))[0];
   }
 
-  /** Returns all definitions of this kind that are visible from the given context. */
-  defined(kind: NameKind, context: NameContext): readonly Occurrence[] {
-    const { file, of, pod } = context;
-    const byName = new Map<string, Occurrence[]>();
-    for (const { all } of this.#files) {
-      for (const occurrence of all) {
-        if (occurrence.kind !== kind || occurrence.role !== 'definition') continue;
-        if (pod && occurrence.pod !== pod) continue;
-        if (of !== undefined && occurrence.of !== of) continue;
-        if (!isClusterWide(kind) && !this.#reaches(context, occurrence)) continue;
-        addTo(byName, occurrence.name, occurrence);
-      }
-    }
-    return [...byName.values()].flatMap((same) => closest(same, file.uri, this.kustomizations));
+  /** Returns a definition that an occurrence would refer to, or collide with, if it had another name. */
+  definitionNamed(name: string, occurrence: Occurrence): Occurrence | undefined {
+    const { kind, file, pod } = occurrence;
+    const visible = this.#definitionsOf(keyOf({ ...occurrence, name })).filter(
+      (other) => (!pod || other.pod === pod) && (isClusterWide(kind) || this.#reaches(occurrence, other)),
+    );
+    return closest(visible, file.uri, this.repository)[0];
   }
 
   /** Returns the definitions that a reference may point to, or that share a definition's name. */
@@ -113,7 +117,7 @@ export class Names {
     const { kind, name } = occurrence;
     const builds = this.same(occurrence)
       .filter(({ role, object }) => role === 'definition' && object.kind === kind && kind !== 'Namespace')
-      .flatMap(({ file }) => this.kustomizations.buildsOf(file.uri));
+      .flatMap(({ file }) => this.repository.namingsOf(file.uri));
     const all = [{ prefix: '', suffix: '' }, ...builds];
     return new Map(all.map((affixes) => [affixes.prefix + name + affixes.suffix, affixes]));
   }
@@ -124,12 +128,12 @@ export class Names {
     if (!first) return false;
     const nearest = this.#nearest(from, first);
     if (nearest.length > 0) return nearest.some((definition) => same.has(definition));
-    return isClusterWide(first.kind) || [...same].some((other) => this.#reaches(from, other));
+    return isClusterWide(first.kind) || same.values().some((other) => this.#reaches(from, other));
   }
 
   /** Returns the namespaces in which a name is defined or looked up, after kustomizations have set theirs. */
   namespacesOf({ file, namespace, qualifiedBy }: NameContext): Namespaces {
-    return qualifiedBy ? [namespace] : this.kustomizations.namespacesOf(file.uri, namespace);
+    return qualifiedBy ? [namespace] : this.repository.namespacesOf(file.uri, namespace);
   }
 
   /** Returns whether a definition can be in the namespace in which a name is looked up. */
@@ -140,7 +144,7 @@ export class Names {
     return (
       from.qualifiedBy === 'field' &&
       from.namespace === (definition.namespace ?? 'default') &&
-      this.namespacesOf({ file: from.file }).some((given) => namespaces.includes(given))
+      shared(this.namespacesOf({ file: from.file }), namespaces).some(() => true)
     );
   }
 
@@ -186,12 +190,18 @@ export class Names {
 
   /** Kustomize adds prefixes and suffixes to fields that refer to an object, but not to host names. */
   #keepsName(definition: Occurrence, host: Occurrence): boolean {
-    const builds = this.kustomizations
-      .buildsOf(definition.file.uri)
-      .filter(({ namespace = definition.namespace }) =>
-        mayShareAnyNamespace(this.namespacesOf(host), [namespace]),
-      );
-    return builds.length === 0 || builds.some(({ prefix, suffix }) => prefix + suffix === '');
+    const { all, unchanged } = memo(this.#keptNames, definition, () => {
+      const namings = this.repository.namingsOf(definition.file.uri);
+      const namespacesOf = (some: typeof namings) =>
+        some.map((naming) => movedNamespace(definition.namespace, naming));
+      return {
+        all: namespacesOf(namings),
+        unchanged: namespacesOf(namings.filter(({ prefix, suffix }) => prefix + suffix === '')),
+      };
+    });
+    const reaches = (namespaces: Namespaces): boolean =>
+      namespaces.length > 0 && mayShareAnyNamespace(this.namespacesOf(host), namespaces);
+    return !reaches(all) || reaches(unchanged);
   }
 
   #inPod(of: MapNode, key: string): readonly Occurrence[] {
@@ -219,7 +229,7 @@ export class Names {
   }
 
   #isPatch({ file }: Occurrence): boolean {
-    return this.kustomizations.listsAsPatch(file.uri);
+    return this.repository.listsAsPatch(file.uri);
   }
 
   #selectedBy(selecting: PodSelection, from: Occurrence): ReadonlySet<KubeObject> {
@@ -230,18 +240,19 @@ export class Names {
     if (own) return [own];
     const { file } = from;
     const wanted = namespaces === 'own' ? this.namespacesOf(from) : namespaces;
-    const found = this.#labelled(pairs).filter((label) => {
+    const labelled = this.#labelled(pairs);
+    const labels = memo(this.#labels, labelled, () => new Candidates(labelled, this.repository));
+    const fits = (label: Occurrence): boolean => {
       const workload = workloadOf(label.object);
       if (!workload || !matches(workload.labels)) return false;
       return wanted === 'all' || mayShareAnyNamespace(wanted, this.namespacesOf(label));
-    });
-    const sure = found.filter(
-      (label) =>
-        wanted !== 'all' &&
-        shareKnownNamespace(wanted, this.namespacesOf(label)) &&
-        folderOf(label.file.uri) === folderOf(file.uri),
-    );
-    return [...closest(found, file.uri, this.kustomizations), ...sure].map(({ object }) => object);
+    };
+    const sure = labels
+      .inFolderOf(file.uri)
+      .filter(
+        (label) => wanted !== 'all' && shareKnownNamespace(wanted, this.namespacesOf(label)) && fits(label),
+      );
+    return [...labels.closest(file.uri, fits), ...sure].map(({ object }) => object);
   }
 
   /**
@@ -282,8 +293,7 @@ export class Names {
       return sets.some(({ object }) => setOf(object)?.serviceName?.value === host.service);
     }
     if ('namespace' in host) {
-      const services = this.#definitionsOf(keyOf({ kind: 'Service', name: host.service }));
-      return services.some((service) => this.namespacesOf(service).includes(host.namespace));
+      return this.#objectsOf(keyOf({ kind: 'Service', name: host.service })).byNamespace.has(host.namespace);
     }
     return this.#nearest(occurrence, { kind: 'Service', name: occurrence.name }).some(
       ({ object }) =>
@@ -299,27 +309,37 @@ export class Names {
   #nearest(from: NameContext, named: Pick<Occurrence, 'kind' | 'name' | 'of'>): readonly Occurrence[] {
     const { file, namespace, qualifiedBy } = from;
     const key = keyOf(named);
-    const choose = (candidates: readonly Occurrence[]): readonly Occurrence[] => {
-      const patchesAnother = (definition: Occurrence): boolean =>
-        this.#isPatch(definition) &&
-        this.kustomizations
-          .beside(definition.file.uri)
-          .some((applies) => candidates.some((other) => applies(other.file.uri)));
-      return closest(
-        candidates.filter((definition) => !patchesAnother(definition)),
-        file.uri,
-        this.kustomizations,
-      );
-    };
     return memo(this.#near, JSON.stringify([key, namespace, qualifiedBy, file.uri]), () => {
-      const candidates = this.#definitionsOf(key);
-      if (isClusterWide(named.kind)) return choose(candidates);
-      const found = choose(candidates.filter((definition) => this.#reaches(from, definition)));
+      const { candidates, byNamespace } = this.#objectsOf(key);
+      if (isClusterWide(named.kind)) return candidates.closest(file.uri);
       const wanted = this.namespacesOf(from);
+      const mayBeAnywhere = qualifiedBy === 'field' || hasNamespace(wanted, undefined);
+      const inReach = mayBeAnywhere
+        ? undefined
+        : [wanted, [undefined]]
+            .values()
+            .flatMap((some) => some)
+            .flatMap((one) => byNamespace.get(one) ?? []);
+      const found = candidates.closest(file.uri, (definition) => this.#reaches(from, definition), inReach);
       const equal = found.filter((definition) =>
-        this.namespacesOf(definition).some((one) => wanted.includes(one)),
+        shared(wanted, this.namespacesOf(definition)).some(() => true),
       );
       return equal.length > 0 ? equal : found;
+    });
+  }
+
+  #objectsOf(key: string): DefinedObjects {
+    return memo(this.#objects, key, () => {
+      const definitions = this.#definitionsOf(key);
+      const all = new Candidates(definitions, this.repository);
+      const patchesAnother = (definition: Occurrence): boolean =>
+        this.#isPatch(definition) &&
+        this.repository.beside(definition.file.uri).some((ring) => all.inFiles(ring).length > 0);
+      const objects = definitions.filter((definition) => !patchesAnother(definition));
+      const byNamespace = new Map<string | undefined, Occurrence[]>();
+      for (const object of objects)
+        for (const namespace of this.namespacesOf(object)) addTo(byNamespace, namespace, object);
+      return { candidates: new Candidates(objects, this.repository), byNamespace };
     });
   }
 }
@@ -329,5 +349,5 @@ function isInHostName({ kind, part, host }: Occurrence): boolean {
 }
 
 function shareKnownNamespace(a: Namespaces, b: Namespaces): boolean {
-  return a.some((namespace) => namespace !== undefined && b.includes(namespace));
+  return shared(a, b).some((namespace) => namespace !== undefined);
 }

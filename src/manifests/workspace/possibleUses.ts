@@ -7,6 +7,7 @@ import type { ManifestFile } from './file.ts';
 import { withoutEscapes } from './mentions/hosts.ts';
 import type { NameContext, Names } from './names.ts';
 import { keyOf, type Occurrence } from './occurrence.ts';
+import type { Affixes } from './repository/naming.ts';
 
 /** A string in which a name may be used. */
 export interface Place {
@@ -31,14 +32,15 @@ const UNRELATED_FIELDS: ReadonlySet<PathStep | undefined> = new Set([
 /** Returns where a name is written as a word that may refer to it, apart from its certain uses. */
 export function possibleUses(names: Names, target: Occurrence): readonly PossibleUse[] {
   const same = new Set(names.same(target));
-  const isLocal = target.kind === 'volume' || target.kind === 'container';
   const namespaces = new Set([...same].flatMap((occurrence) => names.namespacesOf(occurrence)));
-  const spellings = [...names.spellings(target)];
-  const files = names.files.filter(({ manifest }) => manifest.text.includes(target.name));
+  const spellings = new Spellings(names.spellings(target));
+  const files = names.files.filter(
+    ({ manifest }) => !manifest.templated && manifest.text.includes(target.name),
+  );
   return files.flatMap((file) => {
     const { text } = file.manifest;
     const mentions = names.in(file.uri);
-    const mayRefer = ({ object, range }: PossibleUse, name: string): boolean => {
+    const mayRefer = ({ object }: Place, { word: range, name }: Spelled): boolean => {
       const known = mentions.filter(
         (other) => other.range.start < range.end && range.start < other.range.end,
       );
@@ -55,18 +57,40 @@ export function possibleUses(names: Names, target: Occurrence): readonly Possibl
       return names.mayReferTo(known[0] ?? from, same);
     };
     return placesIn(file)
-      .filter((place) => (!isLocal || place.object === target.object) && !hasOtherMeaning(place, target))
+      .filter(
+        (place) => (!isLocal(target) || place.object === target.object) && !hasOtherMeaning(place, target),
+      )
       .flatMap((place) =>
-        spellings.flatMap(([name, { prefix, suffix }]) =>
-          wordsIn(place, { ...target, name })
-            .filter((use) => mayRefer(use, name))
-            .map(({ range }) => ({
-              ...place,
-              range: { start: range.start + prefix.length, end: range.end - suffix.length },
-            })),
-        ),
+        spellings
+          .wordsIn(
+            withoutEscapes(place.node, text.slice(place.node.range.start, place.node.range.end)),
+            place.node.range.start,
+            target,
+          )
+          .filter((spelled) => mayRefer(place, spelled))
+          .map(({ range }) => ({ ...place, range })),
       );
   });
+}
+
+/** Returns the words in templates that are the name. What they mean is known only after rendering. */
+export function usesInTemplates(
+  names: Names,
+  target: Occurrence,
+): readonly Pick<PossibleUse, 'file' | 'range'>[] {
+  const spellings = new Spellings(names.spellings(target));
+  const templates = isLocal(target) ? [] : names.files.filter(({ manifest }) => manifest.templated);
+  return templates.flatMap((file) =>
+    spellings
+      .wordsIn(file.manifest.text, 0, target)
+      // After a dot, a word is a field, as in `.Values.db`.
+      .filter(({ word }) => file.manifest.text.charAt(word.start - 1) !== '.')
+      .map(({ range }) => ({ file, range })),
+  );
+}
+
+function isLocal({ kind }: Occurrence): boolean {
+  return kind === 'volume' || kind === 'container';
 }
 
 /** Returns the strings of a file. A string with an anchor counts once. */
@@ -97,16 +121,39 @@ function hasOtherMeaning({ file, object, path }: Place, { kind }: Occurrence): b
   return parent === 'metadata' || (typeof parent === 'number' && isKnown(object.apiVersion, object.kind));
 }
 
-function wordsIn(place: Place, { kind, name }: Occurrence): readonly PossibleUse[] {
-  const { start, end } = place.node.range;
-  const text = withoutEscapes(place.node, place.file.manifest.text.slice(start, end));
-  // A URL's scheme isn't a name. The pods of a StatefulSet have a suffix: `db-0`, `db-$i`.
-  const continued = kind === 'StatefulSet' ? /^(?:\w|-[a-z]|:\/\/)/ : /^(?:[\w-]|:\/\/)/;
-  const uses: PossibleUse[] = [];
-  for (let at = text.indexOf(name); at >= 0; at = text.indexOf(name, at + name.length)) {
-    const after = at + name.length;
-    if (/[\w-]/.test(text.charAt(at - 1)) || continued.test(text.slice(after, after + 3))) continue;
-    uses.push({ ...place, range: { start: start + at, end: start + after } });
+/** A word that is a name with its affixes. `range` is that of the name alone. */
+interface Spelled {
+  readonly name: string;
+  readonly word: TextRange;
+  readonly range: TextRange;
+}
+
+/** Finds the spellings of a name. There can be one for each tenant, but they have only a few lengths. */
+class Spellings {
+  readonly #all: ReadonlyMap<string, Affixes>;
+  readonly #lengths: readonly (readonly [prefix: number, suffix: number])[];
+
+  constructor(all: ReadonlyMap<string, Affixes>) {
+    this.#all = all;
+    const lengths = all.values().map(({ prefix, suffix }) => [prefix.length, suffix.length] as const);
+    this.#lengths = [...new Map(lengths.map((pair) => [pair.join(), pair])).values()];
   }
-  return uses;
+
+  /** @param offset the start of the text in its file */
+  wordsIn(text: string, offset: number, { kind, name }: Occurrence): readonly Spelled[] {
+    // A URL's scheme isn't a name. The pods of a StatefulSet have a suffix: `db-0`, `db-$i`.
+    const continued = kind === 'StatefulSet' ? /^(?:\w|-[a-z]|:\/\/)/ : /^(?:[\w-]|:\/\/)/;
+    const rangeOf = (start: number, end: number): TextRange => ({ start: offset + start, end: offset + end });
+    const found: Spelled[] = [];
+    for (let at = text.indexOf(name); at >= 0; at = text.indexOf(name, at + name.length)) {
+      for (const [prefix, suffix] of this.#lengths) {
+        const [start, end] = [at - prefix, at + name.length + suffix];
+        const word = start < 0 ? '' : text.slice(start, end);
+        if (this.#all.get(word)?.prefix.length !== prefix || end > text.length) continue;
+        if (/[\w-]/.test(text.charAt(start - 1)) || continued.test(text.slice(end, end + 3))) continue;
+        found.push({ name: word, word: rangeOf(start, end), range: rangeOf(at, at + name.length) });
+      }
+    }
+    return found;
+  }
 }

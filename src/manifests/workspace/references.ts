@@ -82,13 +82,13 @@ export function isCreated(scope: Scope, { object, kind, name, namespace, holder 
   switch (kind) {
     case 'Secret':
       return (
-        scope.kustomizations.generated.has(`secretGenerator/${name}`) ||
+        scope.repository.generated.has(`secretGenerator/${name}`) ||
         [...kindsOfMakers].some((maker) => scope.by(maker, madeSecrets, name).length > 0) ||
         // cert-manager creates the certificates for any Ingress that has a cert-manager annotation.
         certificateAnnotations.some((key) => at(object.node, 'metadata', 'annotations', key))
       );
     case 'ConfigMap':
-      return scope.kustomizations.generated.has(`configMapGenerator/${name}`);
+      return scope.repository.generated.has(`configMapGenerator/${name}`);
     case 'PersistentVolumeClaim':
       return isClaimOfSet(scope, { name, namespace });
     case 'StorageClass':

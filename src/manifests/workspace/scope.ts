@@ -1,11 +1,13 @@
 import { memo } from '../../base/memo.ts';
 import { addTo } from '../../base/multiMap.ts';
-import { isKustomization } from '../yaml/kustomization.ts';
 import { mapAt, type MapNode, stringAt, walk } from '../yaml/nodes.ts';
 import { setOf, type SetView } from '../yaml/objects.ts';
 import type { KubeObject, Manifest, ManifestDocument } from '../yaml/parse.ts';
+import { closest, mayShareAnyNamespace } from './closest.ts';
 import type { ManifestFile } from './file.ts';
-import { type Kustomizations, relateKustomizations, type WrittenKustomization } from './kustomizations.ts';
+import { objectsIn } from './repository/layer.ts';
+import { modelOf, type RepositoryModel } from './repository/model.ts';
+import { folderOf, keyOf } from './repository/uris.ts';
 import { hasAll, labelsIn, selects, type Workload, workloadOf } from './workloads.ts';
 
 export interface Located {
@@ -21,8 +23,6 @@ export interface LocatedSet {
   readonly set: SetView;
   readonly file: ManifestFile;
 }
-
-const objectsIn = ({ documents }: Manifest) => documents.flatMap(({ objects }) => objects);
 
 const claims = new WeakMap<ManifestDocument, readonly string[]>();
 
@@ -42,16 +42,15 @@ class Index {
   readonly byLabel = new Map<string, LocatedWorkload[]>();
   /** StatefulSets by their `serviceName`. */
   readonly byService = new Map<string, LocatedSet[]>();
-  readonly writtenKustomizations: readonly WrittenKustomization[];
   readonly manifests = new Map<string, Manifest>();
   readonly byFolder = new Map<string, string[]>();
   readonly #positions = new Map<string, Map<KeysOf, ReadonlyMap<string, readonly number[]>>>();
   readonly #files: readonly ManifestFile[];
-  #kustomizations: Kustomizations | undefined;
+  #repository: RepositoryModel | undefined;
   #claimNames: ReadonlyMap<string, readonly { readonly file: ManifestFile }[]> | undefined;
 
-  get kustomizations(): Kustomizations {
-    return (this.#kustomizations ??= relateKustomizations(this.writtenKustomizations));
+  get repository(): RepositoryModel {
+    return (this.#repository ??= modelOf(this.#files));
   }
 
   get claimNames(): ReadonlyMap<string, readonly { readonly file: ManifestFile }[]> {
@@ -67,7 +66,6 @@ class Index {
       addTo(this.byFolder, folderOf(file.uri), file.uri);
       for (const object of objectsIn(file.manifest)) this.#add({ object, file });
     }
-    this.writtenKustomizations = files.flatMap((file) => kustomizationIn(file) ?? []);
   }
 
   by(kind: string, keysOf: KeysOf, keys: readonly string[]): readonly Located[] {
@@ -105,13 +103,6 @@ class Index {
   }
 }
 
-/** Finds a kustomization by its kind, or by its file name, because `kind` is optional. */
-function kustomizationIn({ uri, manifest }: ManifestFile): WrittenKustomization | undefined {
-  const object = objectsIn(manifest).find(({ kind }) => kind === 'Kustomization' || kind === 'Component');
-  const node = object?.node ?? (isKustomization(uri) ? manifest.documents[0]?.root : undefined);
-  return node && { uri, node };
-}
-
 interface Indexed {
   readonly files: readonly ManifestFile[];
   readonly index: Index;
@@ -143,7 +134,7 @@ const MAX_TOGETHER = 500;
 
 /** Finds the objects that references can point to: first in the current file, then in the others. */
 export class Scope {
-  readonly kustomizations: Kustomizations;
+  readonly repository: RepositoryModel;
   readonly #uri: string;
   readonly #own: Index;
   /** An index of all files. Lookups in this index skip the current file, which has its own index. */
@@ -156,6 +147,7 @@ export class Scope {
   readonly #namespaces = new WeakMap<object, ReadonlyMap<string | undefined, readonly number[]>>();
   readonly #labelled = new Map<string, readonly LocatedWorkload[]>();
   #together: readonly Located[] | undefined;
+  #applied: ReadonlySet<string> | undefined;
 
   /**
    * Creates the scope of the file `own`. Lookups return that file's objects first. `files` may include `own`.
@@ -165,15 +157,10 @@ export class Scope {
     this.#own = indexFiles([own]);
     this.#all = indexFiles(files);
     this.#uri = own.uri;
-    const manifest = this.#all.manifests.get(own.uri);
-    const written = this.#own.writtenKustomizations;
-    this.kustomizations =
-      manifest === own.manifest || (manifest === undefined && written.length === 0)
-        ? this.#all.kustomizations
-        : relateKustomizations([
-            ...written,
-            ...this.#all.writtenKustomizations.filter(({ uri }) => uri !== own.uri),
-          ]);
+    const isAmongAll = this.#all.manifests.get(own.uri) === own.manifest;
+    this.repository = isAmongAll
+      ? this.#all.repository
+      : modelOf([own, ...files.filter(({ uri }) => uri !== own.uri)]);
   }
 
   *objects(): Generator<Located> {
@@ -259,13 +246,13 @@ export class Scope {
   /** Returns whether an overlay can put an object in the namespace of one in the current file. */
   isReachable({ object, file }: Located, from: string | undefined): boolean {
     return mayShareAnyNamespace(
-      this.kustomizations.namespacesOf(file.uri, object.namespace),
-      this.kustomizations.namespacesOf(this.#uri, from),
+      this.repository.namespacesOf(file.uri, object.namespace),
+      this.repository.namespacesOf(this.#uri, from),
     );
   }
 
   #namespaceIn(uri: string, written: string | undefined): string | undefined {
-    return this.kustomizations.namespaceOf(uri) ?? written;
+    return this.repository.namespaceOf(uri, written);
   }
 
   /**
@@ -274,7 +261,7 @@ export class Scope {
    * file, then in the same folder. Otherwise, accepts a candidate only if there are no others.
    */
   closest<T extends { readonly file: ManifestFile }>(found: readonly T[], from = this.#uri): readonly T[] {
-    return closest(found, from, this.kustomizations);
+    return closest(found, from, this.repository);
   }
 
   *workloads(): Generator<LocatedWorkload> {
@@ -305,8 +292,8 @@ export class Scope {
   /** The objects that are probably applied with this file: its own, then its kustomization's or folder's. */
   get together(): readonly Located[] {
     if (this.#together) return this.#together;
-    const [kustomization] = this.kustomizations.around(this.#uri);
-    const others = kustomization?.applied ?? this.#all.byFolder.get(folderOf(this.#uri)) ?? [];
+    const others =
+      this.repository.appliedWith(this.#uri) ?? this.#all.byFolder.get(folderOf(this.#uri)) ?? [];
     const found: Located[] = [];
     for (const uri of new Set([this.#uri, ...others])) {
       if (found.length > MAX_TOGETHER) break;
@@ -318,8 +305,9 @@ export class Scope {
   }
 
   isTogether({ file }: Pick<Located, 'file'>): boolean {
-    const [kustomization] = this.kustomizations.around(this.#uri);
-    return kustomization?.applied.has(file.uri) ?? folderOf(file.uri) === folderOf(this.#uri);
+    const applied = this.repository.appliedWith(this.#uri);
+    if (!applied) return folderOf(file.uri) === folderOf(this.#uri);
+    return (this.#applied ??= new Set(applied.map(keyOf))).has(keyOf(file.uri));
   }
 
   /** Returns the StatefulSets with this `serviceName` in all namespaces. */
@@ -334,38 +322,6 @@ export class Scope {
 
 export function mayShareNamespace(a: string | undefined, b: string | undefined): boolean {
   return a === undefined || b === undefined || a === b;
-}
-
-export type Namespaces = readonly (string | undefined)[];
-
-export function mayShareAnyNamespace(a: Namespaces, b: Namespaces): boolean {
-  return a.some((one) => b.some((other) => mayShareNamespace(one, other)));
-}
-
-/** See {@link Scope.closest}. */
-export function closest<T extends { readonly file: ManifestFile }>(
-  found: readonly T[],
-  from: string,
-  kustomizations: Pick<Kustomizations, 'beside'>,
-): readonly T[] {
-  if (found.length === 0) return found;
-  const same = found.filter(({ file }) => file.uri === from);
-  if (same.length > 0) return same;
-  for (const applies of kustomizations.beside(from)) {
-    const applied = found.filter(({ file }) => applies(file.uri));
-    if (applied.length > 0) return applied;
-  }
-  const folder = folderOf(from);
-  const beside = found.filter(({ file }) => folderOf(file.uri) === folder);
-  return beside.length > 0 || found.length > 1 ? beside : found;
-}
-
-export function kustomizationsIn(files: readonly ManifestFile[]): Kustomizations {
-  return relateKustomizations(files.flatMap((file) => kustomizationIn(file) ?? []));
-}
-
-export function folderOf(uri: string): string {
-  return uri.slice(0, uri.lastIndexOf('/'));
 }
 
 /** Returns whether a StatefulSet creates this claim, as `<template>-<set>-<ordinal>`. */

@@ -108,6 +108,7 @@ function assertUnedited(manifests: readonly OpenManifest[]): void {
 
 /** Returns kubectl's arguments for the manifests, or undefined unless all are saved files. */
 function fileArguments(manifests: readonly OpenManifest[]): readonly string[] | undefined {
+  if (manifests.some(({ isMoved }) => isMoved)) return undefined;
   // kubectl can't apply a kustomization together with other manifests.
   const only = manifests.length === 1 ? manifests[0]?.source : undefined;
   if (only?.type === 'overlay') return ['-k', only.uri.fsPath];

@@ -1,12 +1,12 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
 import { showDialog, withStatus } from '../../host/notify.ts';
+import { saveFirst } from '../../host/saveFirst.ts';
 import { workspacePaths } from '../../host/trust.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import { fittingLines } from '../../plans/dialog/dialogText.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 import { renderRequests } from '../../render/protocol.ts';
-import { overlayName } from '../../targets/overlays.ui.ts';
+import { overlayName } from '../../targets/names.ui.ts';
 
 interface BuiltOverlay {
   /** The objects as YAML. */
@@ -43,7 +43,11 @@ export async function buildOverlay(
   // Unsaved edits may also repair the build, or add further files.
   const unsaved = openFiles().filter(({ isDirty }) => isDirty);
   if (unsaved.length > 0) {
-    await saveAfterConfirmation(folder, unsaved);
+    await saveFirst(
+      vscode.l10n.t('Save your changes to build {0}?', overlayName(folder)),
+      'Kustomize',
+      unsaved,
+    );
     return buildOverlay(folder, worker, approved);
   }
   if (built.error !== undefined)
@@ -56,24 +60,6 @@ export async function buildOverlay(
   const isEdited = (document: vscode.TextDocument): boolean =>
     document.isDirty || (texts.has(document) && texts.get(document) !== document.getText());
   return { text: built.text, isEdited: () => openFiles().some(isEdited) };
-}
-
-async function saveAfterConfirmation(
-  folder: vscode.Uri,
-  documents: readonly vscode.TextDocument[],
-): Promise<void> {
-  const answer = await showDialog({
-    message: vscode.l10n.t('Save your changes to build {0}?', overlayName(folder)),
-    detail: [
-      vscode.l10n.t('Kustomize reads only saved files.'),
-      fittingLines(documents.map(({ uri }) => vscode.workspace.asRelativePath(uri))),
-    ],
-    actions: [vscode.l10n.t('Save')],
-    isRoutine: true,
-  });
-  if (answer === undefined) throw cancelled();
-  // VS Code shows why a file can't be saved.
-  for (const document of documents) if (document.isDirty && !(await document.save())) throw cancelled();
 }
 
 async function confirmDownload(folder: vscode.Uri, resources: readonly string[]): Promise<void> {

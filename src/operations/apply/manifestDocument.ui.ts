@@ -9,6 +9,7 @@ import { type Manifest, MAX_MANIFEST_MB, parse } from '../../manifests/yaml/pars
 import { invalidError } from '../../plans/model/errors.ts';
 import type { FileSource, Source, Target } from '../../targets/target.ui.ts';
 import { buildOverlay } from './buildOverlay.ui.ts';
+import { movedObjects } from './forcedNamespace.ts';
 import { assertNoPlaceholders, type Needs } from './placeholders.ts';
 
 /** A manifest, along with its objects in the form that is sent to the API server. */
@@ -18,6 +19,8 @@ export interface OpenManifest {
   readonly document?: vscode.TextDocument;
   readonly manifest: Manifest;
   readonly objects: readonly ManifestObject[];
+  /** True if an object has another namespace than in its file. */
+  readonly isMoved: boolean;
   /** Returns whether the user has edited one of its files since they were read. */
   isEdited(): boolean;
 }
@@ -39,7 +42,7 @@ export async function openManifests(
       const { text, isEdited } = await buildOverlay(source.uri, worker);
       const manifest = parse(text);
       assertNoPlaceholders(manifest, needs);
-      return [{ source, manifest, objects: extractObjects(manifest), isEdited }];
+      return [{ source, manifest, ...extractObjects(manifest, source), isEdited }];
     };
     const isInSight = sources.length === 1 && source.type === 'file' && !source.isInFolder && !isIndirect;
     manifests.push(...(await (isInSight ? open() : named(source.uri, open))));
@@ -68,7 +71,7 @@ async function openFile(source: FileSource, needs: Needs): Promise<readonly Open
   if (source.isInFolder && manifest.documents.every(({ root }) => !root || root.type === 'scalar')) return [];
   assertNoPlaceholders(manifest, needs);
   const isEdited = (): boolean => document.getText() !== manifest.text;
-  return [{ source, document, manifest, objects: extractObjects(manifest), isEdited }];
+  return [{ source, document, manifest, ...extractObjects(manifest, source), isEdited }];
 }
 
 /** Calls `run`, and prefixes its error message with the file name. */
@@ -82,18 +85,29 @@ async function named<T>(uri: vscode.Uri, run: () => Promise<T>): Promise<T> {
   }
 }
 
-function extractObjects(manifest: Manifest): readonly ManifestObject[] {
+function extractObjects(
+  manifest: Manifest,
+  { forcedNamespace }: Source,
+): Pick<OpenManifest, 'objects' | 'isMoved'> {
+  const moved =
+    forcedNamespace === undefined
+      ? undefined
+      : movedObjects(
+          manifest.documents.flatMap(({ objects }) => objects),
+          forcedNamespace,
+        );
   const objects = manifest.documents.flatMap((doc) =>
     doc.objects.map((object) => ({
       // Send documents unchanged. Items of a List have no text of their own.
       text:
-        object.node === doc.root
+        moved?.get(object) ??
+        (object.node === doc.root
           ? manifest.text.slice(doc.range.start, doc.range.end)
-          : JSON.stringify(object.toJs()),
+          : JSON.stringify(object.toJs())),
       apiVersion: object.apiVersion,
       kind: object.kind,
       name: object.name ?? '',
-      namespace: object.namespace || undefined,
+      namespace: object.namespace ? (forcedNamespace ?? object.namespace) : undefined,
     })),
   );
   if (objects.length === 0) {
@@ -119,7 +133,7 @@ function extractObjects(manifest: Manifest): readonly ManifestObject[] {
       vscode.l10n.t('Add a name and try again.'),
     );
   }
-  return objects;
+  return { objects, isMoved: Boolean(moved?.size) };
 }
 
 export function assertValid(document: vscode.TextDocument, manifest: Manifest): void {

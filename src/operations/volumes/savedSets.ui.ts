@@ -1,18 +1,20 @@
-import type * as vscode from 'vscode';
+import type { Stored } from '../../host/storedState.ts';
 import type { SavedSet } from '../../plans/model/savedSet.ts';
 
 const KEY = 'replacements';
 
+export type StoredSets = Readonly<Record<typeof KEY, readonly SavedSet[]>>;
+
 /** Remembers sets during their re-creation, so that any window can resume it after an interruption. */
 export class SavedSets {
-  readonly #memento: vscode.Memento;
+  readonly #memento: Stored<StoredSets>;
 
-  constructor(memento: vscode.Memento) {
+  constructor(memento: Stored<StoredSets>) {
     this.#memento = memento;
   }
 
   get unfinished(): readonly SavedSet[] {
-    return this.#memento.get<SavedSet[]>(KEY) ?? [];
+    return this.#memento.get(KEY) ?? [];
   }
 
   async update({ saved, isDone }: { readonly saved: SavedSet; readonly isDone: boolean }): Promise<void> {

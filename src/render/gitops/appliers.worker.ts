@@ -1,39 +1,34 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { memo } from '../../base/memo.ts';
-import { addTo } from '../../base/multiMap.ts';
-import type { Located } from '../../manifests/workspace/scope.ts';
+import {
+  type Applier,
+  APPLIER_GROUPS,
+  Appliers,
+  appliersIn,
+} from '../../manifests/workspace/repository/appliers.ts';
 import { kustomizationNames } from '../../manifests/yaml/kustomization.ts';
 import { at, mapAt, mapsAt, stringAt, type YamlNode } from '../../manifests/yaml/nodes.ts';
-import { foldersAround } from '../files.worker.ts';
 import { ifReadable } from '../links.worker.ts';
 import type { Repository } from '../repository.worker.ts';
 import { findReferenced } from './references.worker.ts';
 import type { Variables } from './substitution.ts';
 
 /** What a Flux Kustomization or an Argo CD Application does to the objects at its path. */
-export interface Applier {
+export interface ApplierChanges {
   /** Has fields like those of a kustomization, such as `patches`. */
   readonly spec: YamlNode | undefined;
   /** Undefined if it substitutes nothing. */
   readonly variables: Variables | undefined;
 }
 
-const indexes = new WeakMap<Repository, Promise<ReadonlyMap<string, readonly Located[]>>>();
+const indexes = new WeakMap<Repository, Promise<Appliers>>();
 
-/**
- * Returns the objects that apply a kustomization's folder, or a manifest that no kustomization uses. If their
- * path has no `kustomization.yaml`, they apply everything below it.
- */
-export async function findAppliers(path: string, repository: Repository): Promise<readonly Applier[]> {
-  const byPath = await memo(indexes, repository, () => indexAppliers(repository));
-  if (byPath.size === 0) return [];
-  for (const folder of foldersAround(path)) {
-    if (folder !== path && (await hasKustomization(folder))) break;
-    const found = byPath.get(folder);
-    if (found) return Promise.all(found.map((applier) => readApplier(applier, repository)));
-  }
-  return [];
+/** Returns what applies a kustomization or a manifest that no kustomization uses, given by its URI. */
+export async function findAppliers(uri: string, repository: Repository): Promise<readonly ApplierChanges[]> {
+  const { appliers = [] } = (await memo(indexes, repository, () => indexAppliers(repository))).of(uri) ?? {};
+  return Promise.all(appliers.map((applier) => readChanges(applier, repository)));
 }
 
 export async function hasKustomization(folder: string): Promise<boolean> {
@@ -41,24 +36,16 @@ export async function hasKustomization(folder: string): Promise<boolean> {
   return found.some(Boolean);
 }
 
-async function indexAppliers(repository: Repository): Promise<ReadonlyMap<string, readonly Located[]>> {
-  const byPath = new Map<string, Located[]>();
-  const all = [
-    ...(await repository.objects('Kustomization', 'kustomize.toolkit.fluxcd.io')),
-    ...(await repository.objects('Application', 'argoproj.io')),
-  ];
-  for (const located of all) {
-    const spec = at(located.object.node, 'spec');
-    const path = stringAt(spec, 'path') ?? stringAt(spec, 'source', 'path');
-    const folder = path && (await repository.resolve(path, located.file.uri));
-    if (folder) addTo(byPath, folder, located);
-  }
-  return byPath;
+async function indexAppliers(repository: Repository): Promise<Appliers> {
+  const found = await Promise.all(
+    Object.entries(APPLIER_GROUPS).map(([kind, group]) => repository.objects(kind, group)),
+  );
+  const files = new Set(found.flat().map(({ file }) => file));
+  const uris = files.size > 0 ? (await repository.paths()).map((path) => pathToFileURL(path).href) : [];
+  return new Appliers([...files].flatMap(appliersIn), uris, pathToFileURL(repository.root).href);
 }
 
-async function readApplier({ object, file }: Located, repository: Repository): Promise<Applier> {
-  const spec = at(object.node, 'spec');
-  if (object.kind === 'Application') return { spec: at(spec, 'source', 'kustomize'), variables: undefined };
+async function readChanges({ spec, object, file }: Applier, repository: Repository): Promise<ApplierChanges> {
   if (!at(spec, 'postBuild')) return { spec, variables: undefined };
   const values = new Map<string, string>();
   const add = (map: YamlNode | undefined): void => {

@@ -2,7 +2,8 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { RawObject } from '../../kube/api/types.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
-import { kustomizationsIn, type Located } from '../../manifests/workspace/scope.ts';
+import { modelOf } from '../../manifests/workspace/repository/model.ts';
+import type { Located } from '../../manifests/workspace/scope.ts';
 import { kustomizationNames } from '../../manifests/yaml/kustomization.ts';
 import { mapsAt, stringAt } from '../../manifests/yaml/nodes.ts';
 import type { BuildOutput } from '../buildOutput.ts';
@@ -42,14 +43,14 @@ export async function buildCandidates(
   // names.
   const written = annotations?.['meta.helm.sh/release-name'] ? [] : await repository.objects(live.kind ?? '');
   const sets = written.filter(({ object }) => object.name && name.includes(object.name));
-  const kustomizations = kustomizationsIn(await repository.filesNamed(...kustomizationNames));
+  const model = modelOf(await repository.filesNamed(...kustomizationNames));
   return [...releases, ...sets].flatMap((located): readonly Candidate[] => {
     const { file, object } = located;
-    if (object.kind === live.kind && kustomizations.listsAsPatch(file.uri)) return [];
+    if (object.kind === live.kind && model.listsAsPatch(file.uri)) return [];
     const isNamed =
       object.kind !== live.kind || (object.name === name && (object.namespace ?? namespace) === namespace);
     const named = isNamed ? located : undefined;
-    const folders = kustomizations.outermost(file.uri).map((uri) => dirname(fileURLToPath(uri)));
+    const folders = model.outermost(file.uri).map((uri) => dirname(fileURLToPath(uri)));
     if (folders.length === 0) {
       const inputs = [fileURLToPath(file.uri)];
       return [{ type: 'manifest', inputs, named, render: (renderer) => renderer.manifest(file) }];

@@ -28,7 +28,7 @@ export function savedSetsOf(worker: TestWorker): SavedSets {
   const values = new Map<string, unknown>();
   const savedSets = new SavedSets({
     keys: () => [...values.keys()],
-    get: (key: string) => values.get(key),
+    get: (key) => values.get(key) as never,
     update: (key, value) => Promise.resolve(void values.set(key, value)),
   });
   worker.client.on(savedSetChanged, (change) => savedSets.update(change));

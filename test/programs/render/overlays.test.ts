@@ -1,10 +1,10 @@
+import { modelOf } from '../../../src/manifests/workspace/repository/model.ts';
 import assert from 'node:assert/strict';
 import { dirname, join, relative } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { ensureKubectl } from '../../../dev/cluster/binaries.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
-import { kustomizationsIn } from '../../../src/manifests/workspace/scope.ts';
 import { parse } from '../../../src/manifests/yaml/parse.ts';
 import { toYaml } from '../../../src/manifests/yaml/scalars.ts';
 import { kustomize } from '../../../src/render/kustomize/kustomize.worker.ts';
@@ -78,8 +78,8 @@ const cases: Readonly<Record<string, { files: Files; sets: readonly string[]; ne
     },
     sets: [
       'a/web base/web.yaml a/patch.yaml',
-      'a/web-db base/web-db.yaml',
       'b/web base/web.yaml',
+      'a/web-db base/web-db.yaml',
       'b/web-db base/web-db.yaml',
     ],
   },
@@ -140,9 +140,9 @@ test('finds the overlays that use a file', () => {
       uri: pathToFileURL(`/${folder}/kustomization.yaml`).href,
       manifest: parse(text),
     }));
-    const found = kustomizationsIn(files).overlaysOf(`file:///${file}`);
+    const found = modelOf(files).deploymentsOf(`file:///${file}`);
     return found
-      .map((uri) => uri.split('/').at(-2))
+      .map(({ folder }) => folder.split('/').at(-1))
       .sort()
       .join();
   };

@@ -13,9 +13,9 @@ import type { ManifestFile } from '../../../manifests/workspace/file.ts';
 import { isSnapshot } from '../../../manifests/workspace/snapshots.ts';
 import { looksLikeManifest } from '../../../manifests/yaml/looksLikeManifest.ts';
 import { type Manifest, parse } from '../../../manifests/yaml/parse.ts';
+import { hasChartValues } from '../../../targets/chartFiles.ui.ts';
 import type { CodeLoader } from '../codeLoader.ts';
 import { type Documents, largestManifest } from '../documents.ui.ts';
-import { hasChartValues } from '../render/chartFiles.ui.ts';
 import { isExcluded, type WorkspaceManifests } from '../workspaceManifests.ui.ts';
 import type { CommittedManifests } from './committedManifests.ui.ts';
 import { keepFindings, type Shown } from './keepFindings.ts';
@@ -234,9 +234,9 @@ export class Linter extends DisposableStore {
   #judged(file: ManifestFile, scope: readonly ManifestFile[], options: LintOptions) {
     const { code } = this.#deps.loader;
     if (!code) return undefined;
-    const { kustomizations } = new code.Scope(file, scope);
+    const { repository } = new code.Scope(file, scope);
     const findings = code.lint(file, scope, { ...options, maxFindings: mostShown });
-    return code.reconcileWithBuilds(file, findings, kustomizations, this.#verdicts.get(file.uri) ?? []);
+    return code.reconcileWithBuilds(file, findings, repository, this.#verdicts.get(file.uri) ?? []);
   }
 
   /** Returns all manifests but one. The text in an editor takes precedence over its file. */

@@ -2,9 +2,9 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../base/disposable.ts';
 import { isKustomization } from '../../../manifests/yaml/kustomization.ts';
 import { isApplicable } from '../../../manifests/yaml/looksLikeManifest.ts';
+import { findChartFolder, hasChartValues } from '../../../targets/chartFiles.ui.ts';
 import { isUserFile } from '../../../targets/tabs.ui.ts';
 import { manifestLanguages } from '../documents.ui.ts';
-import { findChartFolder, hasChartValues } from '../render/chartFiles.ui.ts';
 import type { SetLenses, SetLensesDeps } from './lensCode.ui.ts';
 import { setIn } from './setCommands.ui.ts';
 
@@ -34,7 +34,7 @@ export function registerCodeLenses(deps: Omit<SetLensesDeps, 'isEnabled' | 'chan
     vscode.languages.registerCodeLensProvider(manifestLanguages, {
       onDidChangeCodeLenses: changed.event,
       async provideCodeLenses(document, token) {
-        deps.overlays.withLens.delete(document);
+        deps.overlays.shownIn.delete(document);
         if (!isEnabled(document)) return [];
         const mayRender = vscode.workspace.isTrusted && document.uri.scheme === 'file';
         const isInChart = mayRender && (await findChartFolder(document.uri)) !== undefined;

@@ -5,7 +5,9 @@ import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import type { PlacementPreview } from '../../../state/objects/lookups.ts';
 import type { SetInManifest } from '../../../state/protocol.ts';
-import { type FileUse, overlayName, type Overlays } from '../../../targets/overlays.ui.ts';
+import type { FileUse } from '../../../targets/fileUse.ui.ts';
+import { deployedName } from '../../../targets/names.ui.ts';
+import type { Overlays } from '../../../targets/overlays.ui.ts';
 import type { SetTargets } from '../../../targets/setTargets.ui.ts';
 import type { Documents } from '../documents.ui.ts';
 import type { RenderingsLoader } from '../render/register.ui.ts';
@@ -32,7 +34,7 @@ export interface SetLensesDeps {
   readonly worker: Pick<WorkerClient, 'publish' | 'on' | 'onDidDie'>;
   readonly cluster: Pick<LiveCluster, 'live' | 'placementPreview' | 'onDidChange'>;
   readonly renderings: Pick<RenderingsLoader, 'loaded' | 'onDidChange'>;
-  readonly overlays: Pick<Overlays, 'useOf' | 'withLens' | 'onDidChoose'>;
+  readonly overlays: Pick<Overlays, 'useOf' | 'shownIn' | 'onDidChoose'>;
   readonly setTargets: Pick<SetTargets, 'known' | 'onDidChange'>;
   readonly workspace: Pick<WorkspaceManifests, 'onDidChange'>;
   isEnabled(document: vscode.TextDocument): boolean;
@@ -72,11 +74,14 @@ export class SetLenses extends DisposableStore {
     if (token.isCancellationRequested || !manifest) return [];
     const { live } = cluster;
     const hasSets = setsIn(manifest).length > 0;
-    const showsOverlay = use.type === 'overlays' && (hasSets || use.all.length > 1);
-    if (showsOverlay) overlays.withLens.add(document);
+    const chosen = use.type === 'deployed' ? use.chosen : undefined;
+    const showsOverlay = use.type === 'deployed' && (hasSets || !chosen || use.all.length > 1);
+    if (showsOverlay && chosen) overlays.shownIn.set(document, chosen.id);
     const ofFile = [
       ...(hasSets ? fileLenses(commands, document.uri, live) : []),
-      ...(showsOverlay ? [overlayLens(document.uri, use.chosen && overlayName(use.chosen))] : []),
+      ...(showsOverlay
+        ? [overlayLens(document.uri, chosen && { name: deployedName(chosen), tool: chosen.tool })]
+        : []),
     ];
     return [
       ...ofFile.map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),

@@ -49,10 +49,15 @@ export function fileLenses(
   );
 }
 
-/** @param overlay the name of the chosen overlay, if any */
-export function overlayLens(file: unknown, overlay: string | undefined): SetLens {
+/** @param chosen the chosen deployment, if any */
+export function overlayLens(
+  file: unknown,
+  chosen?: { readonly name: string; readonly tool: string | undefined },
+): SetLens {
   return {
-    title: overlay === undefined ? l10n.t('Select Overlay…') : l10n.t('Overlay: {0}', withoutIcons(overlay)),
+    title: chosen
+      ? `${chosen.tool ?? l10n.t('Overlay')}: ${withoutIcons(chosen.name)}`
+      : l10n.t('Select Overlay…'),
     tooltip: l10n.t("Select the overlay that this file's commands act on"),
     command: 'kubesets.selectOverlay',
     arguments: [file],
@@ -62,7 +67,8 @@ export function overlayLens(file: unknown, overlay: string | undefined): SetLens
 /** Returns a set's most useful commands, its state, and its nodes if the manifest would change them. */
 export function createSetLenses(commands: Commands, set: SetWithLenses, facts: SetFacts): readonly SetLens[] {
   const { row, placementPreview } = facts;
-  const state = row ? [stateLens(row, { isOfOverlay: set.overlay !== undefined })] : [];
+  const origin = { isOfOverlay: set.overlay !== undefined, isAssumed: !set.target.namespace };
+  const state = row ? [stateLens(row, origin)] : [];
   // Commands wouldn't show which of the sets they are for.
   if (set.overlay?.hasSiblings) return state;
   const lenses = allowedCommands(commands, set.target, facts)
@@ -86,7 +92,7 @@ export function createSetLenses(commands: Commands, set: SetWithLenses, facts: S
   const actions = [...lenses, ...(row ? [moreLens(row)] : [])];
   return [
     // A narrow editor cuts off the last lenses, but the user must see which set the commands are for.
-    ...(set.overlay ? [...state, ...actions] : [...actions, ...state]),
+    ...(origin.isOfOverlay || origin.isAssumed ? [...state, ...actions] : [...actions, ...state]),
     ...(isChanged ? [placementLens(set.target.name, placementPreview)] : []),
   ];
 }
@@ -101,11 +107,16 @@ function moreLens(row: SetRow): SetLens {
 }
 
 /** The file doesn't show the name and namespace of an overlay's set, and the Sets view may lack its row. */
-function stateLens(row: SetRow, { isOfOverlay }: { readonly isOfOverlay: boolean }): SetLens {
+function stateLens(
+  row: SetRow,
+  { isOfOverlay, isAssumed }: Readonly<Record<'isOfOverlay' | 'isAssumed', boolean>>,
+): SetLens {
   const { icon, tooltip } = present(row);
   const needsAttention = rowCause(row) !== undefined;
   const { name, namespace } = row.set;
-  const text = isOfOverlay ? l10n.t('{0} in {1}: {2}', name, namespace, readyText(row)) : readyText(row);
+  const place = isAssumed ? l10n.t('{0} (assumed)', namespace) : namespace;
+  const text =
+    isOfOverlay || isAssumed ? l10n.t('{0} in {1}: {2}', name, place, readyText(row)) : readyText(row);
   return {
     title: needsAttention ? `$(${icon})\u00a0${text}` : text,
     tooltip: [...tooltip, l10n.t('Context {0}', visible(row.set.context))].join('\n'),

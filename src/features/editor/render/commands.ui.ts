@@ -4,15 +4,18 @@ import type { Choices } from '../../../host/choices.ts';
 import { exists } from '../../../host/files.ts';
 import { notify, withProgress, withStatus } from '../../../host/notify.ts';
 import { pick, pickSome } from '../../../host/quickInput.ts';
+import { saveFirst } from '../../../host/saveFirst.ts';
 import { requireTrust } from '../../../host/trust.ts';
+import { isValuesFile } from '../../../targets/chartFiles.ui.ts';
 import { outputUri } from '../../../targets/outputUri.ui.ts';
-import { isValuesFile } from './chartFiles.ui.ts';
+import type { Overlays } from '../../../targets/overlays.ui.ts';
 import type { RenderingsLoader } from './register.ui.ts';
-import { isSameRelease, type Rendering } from './rendering.ui.ts';
+import { isSameRelease, type Rendering, usesFile } from './rendering.ui.ts';
 
 interface Deps {
   readonly renderings: RenderingsLoader;
   readonly choices: Choices;
+  readonly overlays: Pick<Overlays, 'useOf' | 'choose' | 'context'>;
 }
 
 /** The maximum number of values files outside the chart that are offered. */
@@ -20,7 +23,7 @@ const MAX_FILES = 100;
 
 /** *Show Rendered Chart* opens the output of a chart or kustomization beside its source. */
 export async function showRenderedChart(deps: Deps, file?: unknown): Promise<void> {
-  const rendering = await selectedRendering(deps, file);
+  const rendering = await selectedRendering(deps, (await overlayOutput(deps, file)) ?? file);
   if (rendering.error) rendering.update();
   await withStatus(vscode.l10n.t('Rendering…'), () => rendering.settled());
   if (rendering.error) throw rendering.error;
@@ -35,6 +38,15 @@ export async function showRenderedChart(deps: Deps, file?: unknown): Promise<voi
     preview: false,
     selection: new vscode.Range(start, start),
   });
+}
+
+/** Returns the document with the output of the overlay on which the file's commands act, if there is one. */
+async function overlayOutput({ overlays }: Deps, file: unknown): Promise<vscode.Uri | undefined> {
+  const source = sourceOf(file);
+  const use = source && vscode.workspace.isTrusted ? await overlays.useOf(source) : undefined;
+  if (!source || use?.type !== 'deployed' || !use.all.some((one) => one.isKustomization)) return undefined;
+  const [deployed] = await overlays.choose([source], overlays.context);
+  return deployed && outputUri({ type: 'kustomization', uri: deployed.folder, values: [] });
 }
 
 /** *Select Values Files* sets the files that a chart is rendered with, besides its `values.yaml`. */
@@ -95,9 +107,18 @@ export async function selectRelease(deps: Deps, file?: unknown): Promise<void> {
 /** *Check Upgrade with Cluster* sends the rendered chart to the API server as a dry run. */
 export async function checkUpgrade(deps: Deps, file?: unknown): Promise<void> {
   const rendering = await selectedChart(deps, file);
+  const unsaved = vscode.workspace.textDocuments.filter(
+    ({ uri, isDirty }) => isDirty && usesFile(rendering, uri),
+  );
+  if (unsaved.length > 0)
+    await saveFirst(vscode.l10n.t('Save your changes to check the upgrade?'), 'Helm', unsaved);
   const { release, failure, checked, total } = await withProgress(
     vscode.l10n.t('Checking the upgrade…'),
-    (_report, token) => rendering.checkUpgrade(token),
+    (_report, token) =>
+      rendering.checkUpgrade(
+        token,
+        unsaved.map(({ uri }) => uri),
+      ),
   );
   if (failure !== undefined) {
     void notify('warning', failure, vscode.l10n.t('Show Problems')).then(

@@ -69,6 +69,7 @@ export class OpenOutput {
         ...ofCharts,
         ...charts.flatMap(({ chart }) => chart.borrowed),
         ...(output instanceof BuildOutput ? output.build.sources.keys() : []),
+        ...(output instanceof BuildOutput ? (output.build.kustomization?.files ?? []) : []),
       ],
       charts: charts
         .filter(({ error }) => error === undefined)

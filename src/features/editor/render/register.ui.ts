@@ -8,7 +8,7 @@ import { withPlainErrors } from '../../../host/errors.ts';
 import type { ManifestFile } from '../../../manifests/workspace/file.ts';
 import { isKustomization } from '../../../manifests/yaml/kustomization.ts';
 import { needsRendering } from '../../../render/gitops/releaseKinds.ts';
-import { findChartFolder, hasChartValues, isValuesFile } from './chartFiles.ui.ts';
+import { findChartFolder, hasChartValues, isValuesFile } from '../../../targets/chartFiles.ui.ts';
 import type { Renderings, RenderingsDeps } from './renderings.ui.ts';
 
 /** The objects that Flux finds by name, wherever they are. */
@@ -49,7 +49,7 @@ export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): Rende
     await workspace.ready();
     const name = uri.path.split('/').at(-1) ?? '';
     const mayUse = ({ uri: other, manifest: { text } }: ManifestFile): boolean =>
-      (isKustomization(other) || text.includes('valueFiles')) && text.includes(name);
+      (isKustomization(other) || /valueFiles|apiVersion: builtin/.test(text)) && text.includes(name);
     return [...workspace.files].some(mayUse);
   };
   const follow = async (document: vscode.TextDocument, isSaved: boolean): Promise<void> => {

@@ -7,9 +7,9 @@ import { isKustomization } from '../../../manifests/yaml/kustomization.ts';
 import type { KubeObject, Manifest } from '../../../manifests/yaml/parse.ts';
 import { declaresRelease } from '../../../render/gitops/releaseKinds.ts';
 import type { SkippedSource } from '../../../render/protocol.ts';
+import { hasChartValues } from '../../../targets/chartFiles.ui.ts';
 import { omissionsIn } from '../diagnostics/omissions.ts';
 import { checkedStatus, type Status, uncheckedStatus } from '../diagnostics/statusText.ts';
-import { hasChartValues } from './chartFiles.ui.ts';
 import type { Rendering } from './rendering.ui.ts';
 
 /** Describes how renderings check a file. Returns undefined if they add nothing to the linter's status. */

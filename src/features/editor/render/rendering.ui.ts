@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { hasCode, UserError } from '../../../base/errors.ts';
 import { pendingWork } from '../../../base/pendingWork.ts';
 import type { Clock } from '../../../base/timers.ts';
+import { ifFound } from '../../../host/files.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import { workspacePaths } from '../../../host/trust.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
@@ -63,6 +64,8 @@ export class Rendering implements vscode.Disposable {
   #sets: readonly ChartSet[] = [];
   /** The facts of the last request to lint, as JSON. */
   #lintedFacts: string | undefined;
+  /** The modification times of the files that were saved for a check. Their events arrive during it. */
+  readonly #savedAt = new Map<string, number | undefined>();
   #retryAt = Infinity;
   #running: vscode.CancellationTokenSource | undefined;
   #done = Promise.resolve();
@@ -75,6 +78,14 @@ export class Rendering implements vscode.Disposable {
   /** Renders again. Cancels a run in progress. Never rejects. */
   update(): void {
     this.#start((token) => this.#render(token));
+  }
+
+  /** Renders again, unless a check has already read these changes. */
+  async filesChanged(files: readonly vscode.Uri[]): Promise<void> {
+    for (const file of files) {
+      const savedAt = this.#savedAt.get(String(file));
+      if (savedAt === undefined || savedAt !== (await modifiedAt(file))) return this.update();
+    }
   }
 
   /** Resolves when no run is in progress. */
@@ -127,9 +138,14 @@ export class Rendering implements vscode.Disposable {
   /**
    * Renders again, and sends the objects to the server as a dry run. Only a command may call this. The
    * server's findings stay until the chart or its release changes.
+   * @param saved the files that have just been saved for it
    * @throws UserError if there is nothing to check, or the server can't be reached
    */
-  async checkUpgrade(token: vscode.CancellationToken): Promise<UpgradeCheck & { readonly release: Release }> {
+  async checkUpgrade(
+    token: vscode.CancellationToken,
+    saved: readonly vscode.Uri[] = [],
+  ): Promise<UpgradeCheck & { readonly release: Release }> {
+    for (const file of saved) this.#savedAt.set(String(file), await modifiedAt(file));
     this.update();
     await this.settled();
     const { release, output, error } = this;
@@ -281,6 +297,10 @@ export class Rendering implements vscode.Disposable {
   }
 }
 
+async function modifiedAt(file: vscode.Uri): Promise<number | undefined> {
+  return (await ifFound(vscode.workspace.fs.stat(file)))?.mtime;
+}
+
 export function isSameRelease(a: Release | undefined, b: Release | undefined): boolean {
   return a?.name === b?.name && a?.namespace === b?.namespace;
 }
@@ -295,4 +315,13 @@ function chosenRelease(
   const [only, ...more] =
     releases.length > 1 ? releases.filter((release) => release.namespace === namespace) : releases;
   return more.length === 0 ? only : undefined;
+}
+
+/** The sources are unknown at first and after an error. Hidden folders belong to tools such as Git. */
+export function usesFile({ input: { uri, values }, output, error }: Rendering, file: vscode.Uri): boolean {
+  if (file.path.startsWith(`${uri.path}/`))
+    return !/\/(?:\.[^/]*|node_modules)\//.test(file.path.slice(uri.path.length));
+  if (error || !output) return /\.ya?ml$/.test(file.path);
+  const sources = output.sources.map((source) => vscode.Uri.parse(source));
+  return [uri, ...values, ...sources].some((source) => source.fsPath === file.fsPath);
 }

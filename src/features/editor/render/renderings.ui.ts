@@ -9,23 +9,24 @@ import type { Choices } from '../../../host/choices.ts';
 import { renderedScheme } from '../../../host/contributions.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import { notify } from '../../../host/notify.ts';
+import type { Stored } from '../../../host/storedState.ts';
 import { workspacePaths } from '../../../host/trust.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import type { Finding } from '../../../manifests/lint/rule.ts';
 import type { BuildResults } from '../../../manifests/lint/sources.ts';
-import { kustomizationsIn } from '../../../manifests/workspace/scope.ts';
+import { modelOf } from '../../../manifests/workspace/repository/model.ts';
 import { needsRendering } from '../../../render/gitops/releaseKinds.ts';
+import { findChartFolder, isValuesFile } from '../../../targets/chartFiles.ui.ts';
 import { outputUri, parseOutputUri } from '../../../targets/outputUri.ui.ts';
 import { type Linter, onDidChangeLintSettings } from '../diagnostics/linter.ui.ts';
 import type { LiveFacts } from '../diagnostics/liveFacts.ui.ts';
 import type { Status } from '../diagnostics/statusText.ts';
 import type { Documents } from '../documents.ui.ts';
 import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
-import { findChartFolder, isValuesFile } from './chartFiles.ui.ts';
 import { outputRequests } from './protocol.ts';
 import { RenderedDiagnostics } from './renderedDiagnostics.ui.ts';
 import { renderedStatus } from './renderedStatus.ui.ts';
-import { Rendering, type RenderInput } from './rendering.ui.ts';
+import { Rendering, type RenderInput, usesFile } from './rendering.ui.ts';
 
 /** The delay (ms) after a file has changed. Saving all files or switching branches changes many at once. */
 const DELAY = 150;
@@ -36,6 +37,10 @@ const POLL_INTERVAL = 2000;
 /** The maximum number of overlays that are built when their base is saved. */
 const MAX_OVERLAYS = 10;
 
+export interface StoredHints {
+  readonly helmMentioned: true;
+}
+
 export interface RenderingsDeps {
   readonly worker: Pick<WorkerClient, 'request' | 'notify' | 'running' | 'onDidDie'>;
   readonly cluster: Pick<LiveCluster, 'live' | 'onDidChange'>;
@@ -44,7 +49,7 @@ export interface RenderingsDeps {
   readonly linter: Linter;
   readonly facts: LiveFacts;
   readonly choices: Choices;
-  readonly globalState: vscode.Memento;
+  readonly globalState: Stored<StoredHints>;
   readonly clock: Clock;
   readonly log: { info(message: string): void; error(message: string): void };
   changed(): void;
@@ -53,6 +58,8 @@ export interface RenderingsDeps {
 interface Entry {
   readonly rendering: Rendering;
   readonly store: DisposableStore;
+  /** The files that have changed during the delay. */
+  readonly changed: vscode.Uri[];
   delay?: Disposable;
 }
 
@@ -133,12 +140,16 @@ export class Renderings extends DisposableStore {
   changed(file: vscode.Uri, isShared = false): void {
     for (const entry of this.#entries.values()) {
       const isAffected = isShared && entry.rendering.input.type !== 'chart';
-      const isUsed = uses(entry.rendering, file);
+      const isUsed = usesFile(entry.rendering, file);
       if (!isAffected && !isUsed) continue;
+      entry.changed.push(file);
       entry.delay?.dispose();
       entry.delay = pendingWork
         .trackTimers(this.#deps.clock)
-        .after(isUsed ? DELAY : SHARED_DELAY, () => entry.rendering.update());
+        .after(
+          isUsed ? DELAY : SHARED_DELAY,
+          () => void pendingWork.track(entry.rendering.filesChanged(entry.changed.splice(0))),
+        );
     }
   }
 
@@ -171,9 +182,9 @@ export class Renderings extends DisposableStore {
     await workspace.ready();
     const manifest = documents.get(document);
     if (!manifest) return [];
-    const kustomizations = kustomizationsIn([{ uri: uri.toString(), manifest }, ...linter.others(document)]);
+    const model = modelOf([{ uri: uri.toString(), manifest }, ...linter.others(document)]);
     const usersOf = (source: vscode.Uri): readonly RenderInput[] =>
-      kustomizations.outermost(source.toString()).map((overlay) => ({
+      model.outermost(source.toString()).map((overlay) => ({
         type: 'kustomization',
         uri: vscode.Uri.joinPath(vscode.Uri.parse(overlay), '..'),
         values: [],
@@ -236,7 +247,7 @@ export class Renderings extends DisposableStore {
       store.add(event((uri) => this.changed(uri)));
     store.add(watcher);
     rendering.update();
-    return { rendering, store };
+    return { rendering, store, changed: [] };
   }
 
   #schedulePoll(): void {
@@ -272,13 +283,4 @@ export class Renderings extends DisposableStore {
     this.#keepOnly(new Set());
     super.dispose();
   }
-}
-
-/** The sources are unknown at first and after an error. Hidden folders belong to tools such as Git. */
-function uses({ input: { uri, values }, output, error }: Rendering, file: vscode.Uri): boolean {
-  if (file.path.startsWith(`${uri.path}/`))
-    return !/\/(?:\.[^/]*|node_modules)\//.test(file.path.slice(uri.path.length));
-  if (error || !output) return /\.ya?ml$/.test(file.path);
-  const sources = output.sources.map((source) => vscode.Uri.parse(source));
-  return [uri, ...values, ...sources].some((source) => source.fsPath === file.fsPath);
 }

@@ -21,11 +21,11 @@ export function readConfigData(
   name = '',
 ): ReadonlyMap<string, string | undefined> {
   const generator = kind === 'Secret' ? 'secretGenerator' : 'configMapGenerator';
-  if (scope.kustomizations.generated.has(`${generator}/${name}`)) return new Map();
+  if (scope.repository.generated.has(`${generator}/${name}`)) return new Map();
   const all = scope.named(kind, object.namespace, name);
   const [only, other] = scope.closest(all);
   if (!only || other || only.file.manifest.templated) return new Map();
-  if (all.some(({ file }) => scope.kustomizations.listsAsPatch(file.uri))) return new Map();
+  if (all.some(({ file }) => scope.repository.listsAsPatch(file.uri))) return new Map();
   const entries = ['data', 'stringData'].flatMap((part) =>
     (mapAt(only.object.node, part)?.entries ?? []).map(({ key, value }) => {
       const text = stringAt(value) ?? '';

@@ -107,7 +107,7 @@ function listsOf(type: string): readonly Field[] {
 function* withoutContainers(context: RuleContext): Generator<LintProblem> {
   const { object, partial } = context;
   const path = templatePaths[object.kind];
-  if (!path || (partial && (!isBare(context) || context.scope.kustomizations.listsAsPatch(context.file.uri))))
+  if (!path || (partial && (!isBare(context) || context.scope.repository.listsAsPatch(context.file.uri))))
     return;
   const whole = [...path, 'spec', 'containers'];
   for (const [i, step] of whole.entries()) {

@@ -38,7 +38,7 @@ export const annotationsTooLarge = apiRule('annotations-too-large', 'any', funct
 export const nameInvalid = apiRule('name-invalid', 'any', function* (context) {
   const { object } = context;
   // The name of a patch is that of its base, or is ignored in favor of a target.
-  if (context.partial && context.scope.kustomizations.listsAsPatch(context.file.uri)) return;
+  if (context.partial && context.scope.repository.listsAsPatch(context.file.uri)) return;
   const check = objectNameFault(object.kind);
   yield* fault(filledAt(object.node, 'metadata', 'name'), check, object.kind);
   yield* generated(filledAt(object.node, 'metadata', 'generateName'), check, object.kind);

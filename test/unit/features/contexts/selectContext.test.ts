@@ -39,7 +39,7 @@ async function openWindow(t: TestContext, state: Record<string, unknown> = {}) {
   await useContext('prod');
   const choices = new Choices({
     keys: () => Object.keys(state),
-    get: (key: string) => state[key],
+    get: (key) => state[key] as never,
     update: (key, value) => Promise.resolve(void (state[key] = value)),
   });
   const worker = new TestWorker({ kubeconfig: [kubeconfig] });

@@ -53,10 +53,12 @@ function deps(more: Partial<Omit<Plan, 'steps'>> & { steps?: readonly Step[] } =
         : { text: configMap(`built-${params.folder.slice(1)}`), remote: [], files };
     },
   });
+  const chosen: string[] = [];
   const choices = {
     lastScaffold: new Uri('/new.yaml'),
-    overlays: [] as readonly Uri[],
-    preferOverlay: (uri: Uri) => Promise.resolve(void (choices.overlays = [uri])),
+    overlaysIn: () => chosen,
+    preferOverlay: (_: unknown, id: string) => Promise.resolve(void chosen.unshift(id)),
+    chartsWith: () => [],
   };
   const manifests = () =>
     Promise.resolve(
@@ -66,7 +68,8 @@ function deps(more: Partial<Omit<Plan, 'steps'>> & { steps?: readonly Step[] } =
     ...planner.services,
     choices,
     overlays: new Overlays({
-      choices: choices as never,
+      choices,
+      context: () => 'test',
       manifests,
       onDidChangeFiles: new Emitter<void>().event,
     }),
@@ -212,11 +215,11 @@ test('applies the overlay of a patch or base, names it, and asks if there are se
   assert.deepEqual(await questions(['/test/a.yaml']), [test]);
   assert.deepEqual(await questions(['/base/a.yaml', '/prod/patches']), [prod]);
   assert.deepEqual(await questions(['/base/a.yaml'], 'test'), [
-    'Select the overlay for base/a.yaml\nprod\ntest',
+    'Select the overlay for base/a.yaml in test\nprod\ntest',
     test,
   ]);
   assert.deepEqual(await questions(['/base'], 'prod'), [
-    'Select the overlay for base/kustomization.yaml\nbase\nprod\ntest',
+    'Select the overlay for base/kustomization.yaml in test\nbase\nprod\ntest',
     prod,
   ]);
   assert.deepEqual(await questions(['/base/unlisted.yaml']), [
@@ -230,7 +233,7 @@ test('asks again for an overlay if no CodeLens shows the choice, and lists the c
   for (const expected of ['prod\ntest', 'test\nprod']) {
     fake.reset('test');
     await assert.rejects(applyManifest(all, new Uri('/base/a.yaml')), { code: 'cancelled' });
-    assert.deepEqual(fake.texts('pick'), [`Select the overlay for base/a.yaml\n${expected}`]);
+    assert.deepEqual(fake.texts('pick'), [`Select the overlay for base/a.yaml in test\n${expected}`]);
   }
 });
 
@@ -240,7 +243,7 @@ test("refuses a kustomization that Kustomize wouldn't read, and its patches", as
     for (const [path, message] of [
       ['/prod/kustomization-canary.yaml', /^Kustomize reads only files with one of these names/],
       ['/prod/without-kind.yaml', /^Kustomize reads only files with one of these names/],
-      ['/prod/canary.yaml', /is a patch that no overlay uses/],
+      ['/prod/canary.yaml', /seems to be a patch, but no overlay uses it/],
     ] as const)
       await assert.rejects(command(deps().deps, new Uri(path)), { message });
   }

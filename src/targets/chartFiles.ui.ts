@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { exists } from '../../../host/files.ts';
-import type { Manifest } from '../../../manifests/yaml/parse.ts';
-import { declaresRelease } from '../../../render/gitops/releaseKinds.ts';
+import { exists } from '../host/files.ts';
+import type { Manifest } from '../manifests/yaml/parse.ts';
+import { declaresRelease } from '../render/gitops/releaseKinds.ts';
 
 /** The templates of a chart may be this many folders deep, including those of its dependencies. */
 const MAX_DEPTH = 8;

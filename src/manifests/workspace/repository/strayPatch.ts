@@ -1,0 +1,33 @@
+import { seqAt } from '../../yaml/nodes.ts';
+import type { KubeObject } from '../../yaml/parse.ts';
+import type { ManifestFile } from '../file.ts';
+import { objectsIn } from './layer.ts';
+import { modelOf } from './model.ts';
+import { folderOf, foldersAbove, keyOf } from './uris.ts';
+
+/**
+ * Returns whether a file that no deployment uses is a patch. Applied alone, it would replace the object that
+ * it is meant to change. A file beside a kustomization counts, unless it is known to patch nothing there.
+ */
+export function isStrayPatch(uri: string, files: readonly ManifestFile[]): boolean {
+  const model = modelOf(files);
+  const { graph } = model;
+  if (model.listsAsPatch(uri)) return true;
+  const layer = foldersAbove(uri).flatMap((folder) => graph.layerAt(folder) ?? [])[0];
+  const manifests = new Map(files.map((file) => [keyOf(file.uri), file.manifest]));
+  const own = manifests.get(keyOf(uri));
+  if (!layer || !own || graph.listingsOf(uri).length > 0) return false;
+  const resources = model.resourcesOf(layer).map((resource) => manifests.get(keyOf(resource)));
+  const hasUnseenObjects =
+    resources.includes(undefined) ||
+    graph.below([layer]).some(({ node, isReadable }) => !isReadable || seqAt(node, 'helmCharts'));
+  const idOf = ({ kind, name }: KubeObject): string => `${kind}/${name}`;
+  const applied = new Set(resources.flatMap((manifest) => (manifest ? objectsIn(manifest).map(idOf) : [])));
+  const isGenerated = ({ kind, name }: KubeObject): boolean =>
+    model.generated.has(`${kind === 'Secret' ? 'secret' : 'configMap'}Generator/${name}`) &&
+    ['Secret', 'ConfigMap'].includes(kind);
+  const isBeside = graph.layerAt(folderOf(uri)) === layer;
+  return objectsIn(own).some(
+    (object) => applied.has(idOf(object)) || (isBeside && (hasUnseenObjects || isGenerated(object))),
+  );
+}

@@ -1,0 +1,16 @@
+/** Returns one spelling of a URI. VS Code escapes more characters than `URL` does, such as `+` and `@`. */
+export function keyOf(uri: string): string {
+  return uri.includes('%') ? uri.replace(/%[2-7][\dA-F]/gi, decodeURIComponent) : uri;
+}
+
+/** The result has no slash at its end. */
+export function folderOf(uri: string): string {
+  return uri.slice(0, uri.lastIndexOf('/'));
+}
+
+/** Returns the folders around a file or folder, the innermost first. */
+export function foldersAbove(uri: string): readonly string[] {
+  const folders: string[] = [];
+  for (let at = folderOf(uri); at.includes('/') && !at.endsWith('/'); at = folderOf(at)) folders.push(at);
+  return folders;
+}

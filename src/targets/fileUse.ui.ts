@@ -1,0 +1,80 @@
+import * as vscode from 'vscode';
+import type { ManifestFile } from '../manifests/workspace/file.ts';
+import type { Deployment } from '../manifests/workspace/repository/deployments.ts';
+import { modelOf } from '../manifests/workspace/repository/model.ts';
+import { isStrayPatch } from '../manifests/workspace/repository/strayPatch.ts';
+
+/** A deployment, as commands and CodeLenses need it. */
+export interface Deployed extends Pick<Deployment, 'isKustomization' | 'naming' | 'tool'> {
+  /** The URI of the folder. Its fragment tells apart what Flux or Argo CD make of it. This ID is stored. */
+  readonly id: string;
+  readonly folder: vscode.Uri;
+  /** Returns the URIs of the files that its build reads. */
+  inputs(): readonly string[];
+}
+
+/** How a file reaches the cluster. */
+export type FileUse =
+  | { readonly type: 'plain' }
+  /** A patch that nothing builds, such as one of a component that nothing uses. */
+  | { readonly type: 'strayPatch' }
+  | {
+      readonly type: 'deployed';
+      /** Sorted by name. */
+      readonly all: readonly Deployed[];
+      /** The one that the user has chosen last in this context, or else the only one. */
+      readonly chosen: Deployed | undefined;
+    };
+
+/** @param remembered the IDs of the deployments that the user has chosen in the context, the latest first */
+export function findUse(
+  file: vscode.Uri,
+  files: readonly ManifestFile[],
+  remembered: readonly string[],
+): FileUse {
+  const uri = file.toString();
+  const model = modelOf(files);
+  // Kustomize can't read a virtual file, but isn't needed for one that it would leave as it is.
+  const needsBuild = file.scheme === 'file' || !model.keepsAsWritten(uri);
+  const all = model
+    .deploymentsOf(uri)
+    .filter(({ tool }) => needsBuild || tool !== undefined)
+    .map(({ folder: written, isKustomization, naming, tool }): Deployed => {
+      const folder = vscode.Uri.parse(written);
+      const { prefix, namespace, defaultNamespace, suffix } = naming;
+      const mark = [namespace ?? defaultNamespace, prefix, suffix].filter(Boolean).join('_');
+      const id = mark === '' ? String(folder) : `${String(folder)}#${mark}`;
+      return {
+        id,
+        folder,
+        isKustomization: isKustomization && needsBuild,
+        naming,
+        tool,
+        inputs: () => model.inputsOf(written),
+      };
+    })
+    .sort((a, b) => (a.id < b.id ? -1 : 1));
+  if (all.length === 0) return { type: needsBuild && isStrayPatch(uri, files) ? 'strayPatch' : 'plain' };
+  const byFolder = Map.groupBy(all, ({ folder }) => String(folder));
+  const only = all.length === 1 ? all[0] : undefined;
+  const isShared = !only || !uri.startsWith(`${String(only.folder)}/`);
+  for (const id of remembered) {
+    const folder = folderOfId(id);
+    const there = byFolder.get(folder) ?? [];
+    const chosen = there.find((one) => one.id === id || (id === folder && there.length === 1));
+    // Nothing takes the place of a choice that has disappeared, as on another branch.
+    const isGone = there.length > 0 || (isShared && !hasFolder(folder, id, files));
+    if (chosen || isGone) return { type: 'deployed', all, chosen };
+  }
+  return { type: 'deployed', all, chosen: only };
+}
+
+export function folderOfId(id: string): string {
+  return id.replace(/#.*/, '');
+}
+
+/** Only the folder of an applier needs no kustomization. */
+function hasFolder(folder: string, id: string, files: readonly ManifestFile[]): boolean {
+  if (modelOf(files).graph.layerAt(folder)) return true;
+  return id !== folder && files.some(({ uri }) => uri.startsWith(`${folder}/`));
+}

@@ -39,7 +39,8 @@ const governed = new WeakMap<Scope, Map<string, readonly LocatedSet[]>>();
  * Returns the StatefulSets whose `serviceName` refers to this Service. If several Services have that name, a
  * StatefulSet uses the closest one. The result is cached by name, namespace and file.
  */
-export function governedBy({ object, scope, file }: RuleContext): readonly LocatedSet[] {
+export function governedBy(context: RuleContext): readonly LocatedSet[] {
+  const { object, scope, file } = context;
   const { name, namespace } = object;
   if (name === undefined) return [];
   const known = memo(governed, scope, () => new Map<string, readonly LocatedSet[]>());
@@ -51,13 +52,24 @@ export function governedBy({ object, scope, file }: RuleContext): readonly Locat
     );
     const meant = new Map<string, boolean>();
     const together = sets.filter((set) => scope.isTogether(set));
-    return (together.length > 0 ? together : sets).filter(({ set, file: other }) => {
+    return (together.length > 0 ? together : distantUsers(context, sets)).filter(({ set, file: other }) => {
       const place = [set.namespace, other.uri].join(' ');
       return memo(meant, place, () =>
         scope.resolve('Service', set.namespace, name, other.uri).some((service) => service.object === object),
       );
     });
   });
+}
+
+/** A Service that comes with its own pods belongs to another folder's sets only through a kustomization. */
+function distantUsers(
+  { object, scope, file }: RuleContext,
+  sets: readonly LocatedSet[],
+): readonly LocatedSet[] {
+  if (sets.length === 0) return sets;
+  if (!workloadsBehind(scope, object, object.namespace).some((pods) => scope.isTogether(pods))) return sets;
+  const levels = scope.kustomizations.beside(file.uri);
+  return sets.filter((set) => levels.some((applies) => applies(set.file.uri)));
 }
 
 export const selectorOf = ({ node }: KubeObject) => labelsIn(mapAt(node, 'spec', 'selector'));

@@ -115,3 +115,24 @@ test('compares a Service with the set of the same kustomization', () => {
   assert.deepEqual(found(files, 'a/x/service.yaml', 'service-selector-mismatch'), ['wbe']);
   assert.deepEqual(found(files, 'b/service.yaml', 'service-selector-mismatch'), []);
 });
+
+test("doesn't blame a Service that has its own pods for a StatefulSet that is applied separately", () => {
+  const notes = setExample('StatefulSet', { name: 'notes', spec: 'serviceName: web\nreplicas: 3' });
+  const files = {
+    'first/service.yaml': serviceExample('web').replace(/ *clusterIP: None\n/, ''),
+    'second/notes.yaml': notes,
+  };
+  const blamed = (texts: Readonly<Record<string, string>>): string[] =>
+    ['service-selector-mismatch', 'service-not-headless'].filter(
+      (code) => found(texts, 'first/service.yaml', code).length > 0,
+    );
+  assert.equal(blamed(files).length, 2);
+  const withPods = { ...files, 'first/web.yaml': setExample('DaemonSet', { name: 'web' }) };
+  assert.deepEqual(blamed(withPods), []);
+  const together = {
+    ...withPods,
+    'first/kustomization.yaml': 'resources: [service.yaml, web.yaml]',
+    'kustomization.yaml': 'resources: [first, second/notes.yaml]',
+  };
+  assert.equal(blamed(together).length, 2);
+});

@@ -51,7 +51,7 @@ type Visibility =
   | { readonly type: 'visible' }
   /** Nothing is visible, but the watches continue until `timer` fires. */
   | { readonly type: 'lingering'; readonly timer: Disposable }
-  /** Only sessions that are kept alive run. */
+  /** Only sessions that are kept alive or followed run. */
   | { readonly type: 'hidden' };
 
 /**
@@ -77,6 +77,7 @@ export class Sessions implements Disposable {
   /** The attempt that will replace `#selection`. Earlier attempts that are still running have no effect. */
   #pendingSelection: Promise<Session> | undefined;
   #visibility: Visibility = { type: 'hidden' };
+  #isFollowed = false;
   /** The content of the files after their latest change. Sessions may still use the previous one. */
   #changedKubeconfig: Kubeconfig | undefined;
   #nextKubeconfigCheck: Disposable | undefined;
@@ -166,14 +167,22 @@ export class Sessions implements Disposable {
         (session) => session.start(),
         () => undefined, // `state.error` reports the error.
       );
-    } else {
-      const timer = this.#deps.clock.after(LINGER_MS, () => {
-        this.#setVisibility({ type: 'hidden' });
-        this.#stopUnused();
-      });
-      this.#setVisibility({ type: 'lingering', timer });
-    }
+    } else this.#linger();
     await this.#pollKubeconfig();
+  }
+
+  /** Keeps the window's session from stopping while a visible manifest shows its sets. Never starts it. */
+  setFollowed(isFollowed: boolean): void {
+    if (this.#isFollowed && !isFollowed && !this.#isVisible) this.#linger();
+    this.#isFollowed = isFollowed;
+  }
+
+  #linger(): void {
+    const timer = this.#deps.clock.after(LINGER_MS, () => {
+      this.#setVisibility({ type: 'hidden' });
+      this.#stopUnused();
+    });
+    this.#setVisibility({ type: 'lingering', timer });
   }
 
   #setVisibility(next: Visibility): void {
@@ -521,11 +530,12 @@ export class Sessions implements Disposable {
     session.setNamespaces(selected, keptAlive, this.#furtherNamespaces(session));
   }
 
-  /** Stops sessions that no view, port forward or stream needs. */
+  /** Stops sessions that no view, manifest, port forward or stream needs. */
   #stopUnused(): void {
+    const isShown = this.#isVisible || this.#isFollowed;
     for (const session of this.all) {
       const { context } = session.store;
-      if (this.#needsWatches(context) || (session === this.current && this.#isVisible)) continue;
+      if (this.#needsWatches(context) || (session === this.current && isShown)) continue;
       if (session === this.current || this.#keepAlivesByContext.has(context)) session.stop();
       else this.#close(session);
     }

@@ -18,7 +18,7 @@ export function serveFollowedSets(services: ViewServices): void {
 
 /**
  * Tracks the sets defined in visible manifests, and sends their rows whenever a row changes.
- * Works only while the window's session is connected, and doesn't keep that session running.
+ * Never starts the window's session, but keeps it running.
  */
 class FollowedSets extends DisposableStore {
   readonly #deps: ViewServices;
@@ -46,6 +46,7 @@ class FollowedSets extends DisposableStore {
 
   follow(sets: readonly WantedSet[]): void {
     this.#sets = sets;
+    this.#deps.sessions.setFollowed(sets.length > 0);
     this.#sent = '';
     this.#update.request();
   }

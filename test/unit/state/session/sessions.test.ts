@@ -366,3 +366,29 @@ test('forgets a missing context when the user selects one while the views are hi
   await sessions.configure({ ...settings, context: 'other' });
   assert.equal(sessions.state.error, undefined);
 });
+
+test('keeps running while a manifest is followed, and for a minute after that', async () => {
+  await sessions.configure(await write('a', A));
+  await sessions.setVisible(true);
+  const session = await sessions.openCurrent();
+  sessions.setFollowed(true);
+  await sessions.setVisible(false);
+  clock.advance(120_000);
+  assert.equal(session.isRunning, true);
+  sessions.setFollowed(false);
+  clock.advance(59_000);
+  assert.equal(session.isRunning, true);
+  clock.advance(1_000);
+  assert.equal(session.isRunning, false);
+});
+
+test("doesn't open or start a session for a followed manifest", async () => {
+  await sessions.configure(await write('a', A));
+  sessions.setFollowed(true);
+  clock.advance(120_000);
+  assert.equal(sessions.all.length, 0);
+  const session = await sessions.openCurrent();
+  sessions.setFollowed(false);
+  sessions.setFollowed(true);
+  assert.equal(session.isRunning, false);
+});

@@ -5,10 +5,11 @@ import { pathToFileURL } from 'node:url';
 import { anyOf } from '../base/patterns.ts';
 import { decodeText } from '../base/text.ts';
 import { ignoring } from '../manifests/workspace/gitIgnore.ts';
-import { MAX_MANIFEST_MB, parse } from '../manifests/yaml/parse.ts';
+import { MAX_MANIFEST_MB } from '../manifests/yaml/parse.ts';
 import { filesBelow, isYaml, pathFrom, readTextFile } from '../render/files.worker.ts';
 import { Boundary, ifReadable } from '../render/links.worker.ts';
 import type { Repositories } from '../render/repository.worker.ts';
+import { parseLazily } from '../render/trace.ts';
 import { type Coverage, setsInText } from './coverage.ts';
 import { type Options, UsageError } from './options.ts';
 import type { NamedFile } from './result.ts';
@@ -19,10 +20,17 @@ const OTHER_SOURCE = anyOf(
   /\.(?:dhall|pkl|k|nix|sh|json|ya?ml\.\w+)$/i, // db.yaml.in
 );
 
+/** Reading `manifest` parses the file, which takes about 60 times its size in memory. */
+export interface GivenFile extends NamedFile {
+  readonly text: string;
+  /** False if the file has no Kubernetes objects, not even incomplete or nested ones. */
+  readonly mayHaveObjects: boolean;
+}
+
 /** The files in the arguments. */
 export class GivenFiles {
   /** By URI. */
-  readonly files = new Map<string, NamedFile>();
+  readonly files = new Map<string, GivenFile>();
   /** The folders that symbolic links must not leave: the current one, and those in the arguments. */
   readonly workspace = [process.cwd()];
   readonly #options: Options;
@@ -60,9 +68,12 @@ export class GivenFiles {
     }
   }
 
-  add(name: string, content: string): void {
+  add(name: string, text: string): void {
     const uri = pathToFileURL(name).href;
-    this.files.set(uri, { name, uri, manifest: parse(content) });
+    this.files.set(
+      uri,
+      Object.assign(parseLazily({ uri, text }), { name, mayHaveObjects: mayHaveObjects(text) }),
+    );
   }
 
   /** Returns whether `--exclude` matches a path, as seen from the current folder or a given one. */
@@ -134,4 +145,11 @@ async function readLimited(name: string, input: AsyncIterable<Buffer>): Promise<
 
 async function isGoVendorFolder(path: string): Promise<boolean> {
   return basename(path) === 'vendor' && (await ifReadable(stat(join(path, 'modules.txt')))) !== undefined;
+}
+
+/** Accepts all that `isForKubernetes` and `embeddedSets` can find, and Secrets, which must be masked. */
+function mayHaveObjects(text: string): boolean {
+  if (/\bapiVersion["']?\s*:/i.test(text) || /StatefulSet|DaemonSet|kind\W{1,9}Secret/.test(text))
+    return true;
+  return /\bkind["']?\s*:/i.test(text) && /\bmetadata["']?\s*:/.test(text);
 }

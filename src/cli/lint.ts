@@ -31,9 +31,9 @@ import type { RemoteChart } from '../render/protocol.ts';
 import { Renderer } from '../render/renderer.worker.ts';
 import { Repositories, type Repository } from '../render/repository.worker.ts';
 import { Coverage, type CoverageReport, embeddedSets, setsInText } from './coverage.ts';
-import { GivenFiles } from './files.ts';
+import { type GivenFile, GivenFiles } from './files.ts';
 import { type Options, severities, UsageError } from './options.ts';
-import { type FileResult, locate, type NamedFile, type NotedFinding } from './result.ts';
+import { type FileResult, locate, type NotedFinding } from './result.ts';
 import { startAhead } from './startAhead.ts';
 
 export interface LintResult extends CoverageReport {
@@ -66,7 +66,7 @@ class LintRun {
   readonly #findings = new Map<string, (NotedFinding & { readonly overlay?: string | undefined })[]>();
   readonly #verdicts = new Map<string, BuildResults[]>();
   /** The files that are linted by themselves. */
-  readonly #plain = new Map<string, NamedFile>();
+  readonly #plain = new Map<string, GivenFile>();
   /** The folders of the charts that were rendered with the values of a release. */
   readonly #released = new Set<string>();
   readonly #mask = new FindingMask();
@@ -101,14 +101,18 @@ class LintRun {
   async lintAll(): Promise<void> {
     const charts = await this.#findCharts();
     this.#findPlainFiles(charts);
-    const scope = [...this.#plain.values(), ...(await this.#otherKustomizations())];
+    const parsed = [...this.#plain.values()].filter(needsParsing);
+    const scope = [...parsed, ...(await this.#otherKustomizations())];
     const model = modelOf(scope);
     this.#hasFlux = scope.some(({ manifest }) => manifest.text.includes('kustomize.toolkit.fluxcd.io/v'));
     const overlays = new Set([...this.#plain.keys()].flatMap((uri) => model.outermost(uri)));
     const build = (uri: string): Promise<BuildOutput> =>
       this.#renderer.kustomization(dirname(fileURLToPath(uri)));
     for (const [uri, built] of startAhead(overlays, build)) await this.#lintKustomization(uri, built);
-    for (const file of this.#plain.values()) await this.#lintFile(file, scope, model);
+    for (const file of this.#plain.values()) {
+      if (needsParsing(file)) await this.#lintFile(file, scope, model);
+      else this.#coverage.skipPath(file.name, whyWithoutObjects(file));
+    }
     // The defaults of a chart aren't what its releases apply.
     const wanted = charts.filter((folder) => !this.#released.has(folder) || this.#isNamed(folder));
     const values = this.#options.values.map((path) => resolve(path));
@@ -133,10 +137,10 @@ class LintRun {
   #findPlainFiles(charts: readonly string[]): void {
     const prefixes = charts.map((folder) => pathToFileURL(join(folder, sep)).href);
     for (const file of this.given.files.values()) {
-      const { uri, manifest } = file;
+      const { uri, text } = file;
       const chart = prefixes.find((prefix) => uri.startsWith(prefix));
       const isSource = /(?:^|\/)(?:templates\/|(?:Chart|values)\.yaml$)/.test(uri.slice(chart?.length));
-      if (chart === undefined || !(isSource || manifest.text.includes('{{'))) this.#plain.set(uri, file);
+      if (chart === undefined || !(isSource || text.includes('{{'))) this.#plain.set(uri, file);
       else this.#coverage.skipPath(file.name, "a file of a chart that isn't rendered as a template");
     }
   }
@@ -199,7 +203,7 @@ class LintRun {
       if (objectsOf(manifest).some(declaresRelease)) this.#coverage.check(uri);
   }
 
-  async #lintFile(file: NamedFile, scope: readonly ManifestFile[], model: RepositoryModel): Promise<void> {
+  async #lintFile(file: GivenFile, scope: readonly ManifestFile[], model: RepositoryModel): Promise<void> {
     const { uri, manifest } = file;
     const own = lint(file, scope, this.#lint);
     const isUsed = model.outermost(uri).length > 0;
@@ -212,7 +216,7 @@ class LintRun {
     this.#countFile(file, findings.length > 0, model);
   }
 
-  #countFile(file: NamedFile, hasFindings: boolean, model: RepositoryModel): void {
+  #countFile(file: GivenFile, hasFindings: boolean, model: RepositoryModel): void {
     const { uri, name, manifest } = file;
     if (isKustomization(uri)) {
       if (model.outermost(uri).length === 0)
@@ -285,8 +289,8 @@ class LintRun {
     }
   }
 
-  #skip({ name, manifest }: NamedFile, reason: string): void {
-    this.#coverage.skipPath(name, reason, setsInText(manifest.text));
+  #skip({ name, text }: GivenFile, reason: string): void {
+    this.#coverage.skipPath(name, reason, setsInText(text));
   }
 
   /** Keeps nothing that refers to the output, which can be large. */
@@ -331,8 +335,9 @@ class LintRun {
 
   result(): LintResult {
     const least = severities.indexOf(this.#options.severity);
-    for (const { uri, manifest } of this.given.files.values())
-      if (this.#findings.has(uri) || /\bSecret\b/.test(manifest.text)) this.#mask.learn(manifest);
+    for (const file of this.given.files.values())
+      if (this.#findings.has(file.uri) || (needsParsing(file) && /\bSecret\b/.test(file.text)))
+        this.#mask.learn(file.manifest);
     const results = [...this.given.files.values()].map((file) => {
       const findings = mergedOverlays(file.uri, this.#findings.get(file.uri) ?? []);
       const shown = findings.filter(({ severity }) => severities.indexOf(severity) <= least);
@@ -362,13 +367,21 @@ async function chartAround(path: string): Promise<readonly string[]> {
   return end > 0 && (await ifReadable(stat(join(folder, 'Chart.yaml')))) ? [folder] : [];
 }
 
+/** Other files, such as values and JSON patches, are parsed only if a build or a finding needs them. */
+function needsParsing({ uri, mayHaveObjects }: GivenFile): boolean {
+  return mayHaveObjects || isKustomization(uri);
+}
+
 /** Returns why the linter ignores a plain file, if it does. */
-function whySkipped({ name, manifest }: NamedFile): string | undefined {
+function whySkipped(file: GivenFile): string | undefined {
+  if (objectsOf(file.manifest).some(isValidated)) return undefined;
+  return isForKubernetes(file.manifest) ? "only kinds that aren't validated" : whyWithoutObjects(file);
+}
+
+function whyWithoutObjects({ name, text }: GivenFile): string {
   if (name.endsWith('.tgz')) return 'an archive; unpack it to check the chart';
-  if (objectsOf(manifest).some(isValidated)) return undefined;
-  if (isForKubernetes(manifest)) return "only kinds that aren't validated";
-  if (/^releases:/m.test(manifest.text) && name.includes('helmfile'))
-    return "a Helmfile, whose charts aren't checked";
+  if (/(?:^|: ) {0,40}\{[{%]/m.test(text)) return 'a template of another tool';
+  if (/^releases:/m.test(text) && name.includes('helmfile')) return "a Helmfile, whose charts aren't checked";
   return /values/i.test(basename(name))
     ? 'values whose chart is unknown or skipped; see --chart and --values'
     : 'no Kubernetes objects';

@@ -123,10 +123,10 @@ function locationOf(file: NamedFile, { start, end, path }: LocatedFinding): obje
  * Returns a function that computes a finding's fingerprint. Fingerprints ignore line numbers, so code
  * scanning still recognizes a finding after it moves.
  */
-function fingerprints({ manifest }: NamedFile): (finding: LocatedFinding) => string {
+function fingerprints(file: NamedFile): (finding: LocatedFinding) => string {
   const seen = new Map<string, number>();
   return ({ code, path, document }) => {
-    const objects = manifest.documents[document]?.objects ?? [];
+    const objects = file.manifest.documents[document]?.objects ?? [];
     const identity = JSON.stringify([code, path, ...objects.map(({ kind, name }) => [kind, name])]);
     const nth = (seen.get(identity) ?? 0) + 1;
     seen.set(identity, nth);

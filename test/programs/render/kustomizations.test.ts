@@ -170,3 +170,17 @@ test('skips kustomizations that need a download or could run a command', async (
     /needs a download.*can run a command.*helmCharts.*run a plugin.*outside its folder/s,
   );
 });
+
+test("reports a generator's script with Windows line endings where it is listed", async (t) => {
+  const files = {
+    'kustomization.yaml': `configMapGenerator:
+  - name: scripts
+    files:
+      - stop.sh
+      - bin/start.sh ← script-line-endings
+`,
+    'stop.sh': '#!/bin/sh\nset -e\n',
+    'bin/start.sh': '#!/bin/sh\r\nset -e\r\n',
+  };
+  await assertFindings(await temporaryFolder(t, files), files);
+});

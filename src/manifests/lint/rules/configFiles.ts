@@ -7,7 +7,7 @@ import { podsOf, probesOf, volumesOf } from '../pods.ts';
 import { isWithin, normalize } from '../programs/agents.ts';
 import { readConfigData } from '../programs/environment.ts';
 import { wordsOf } from '../programs/shell.ts';
-import { isPatch, type LintProblem, problemAt, type Rule, type RuleContext } from '../rule.ts';
+import { isPatch, type LintProblem, problemAt, problemAtKey, type Rule, type RuleContext } from '../rule.ts';
 
 /** A file that a container expects in a volume. */
 interface FileUse {
@@ -105,3 +105,25 @@ function filesIn(context: RuleContext, source: MapNode): readonly string[] {
   const near = scope.named('ConfigMap', object.namespace, name).filter((other) => scope.isTogether(other));
   return near.flatMap(({ object }) => keysIn(object) ?? []);
 }
+
+export const scriptLineEndings: Rule = {
+  code: 'script-line-endings',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['ConfigMap'],
+  *check({ object }) {
+    const data = mapAt(object.node, 'data');
+    if (!data) return;
+    for (const entry of data.entries) {
+      // A later line can have a CR on purpose, such as one of an HTTP response.
+      const [firstLine = ''] = /^[^\n]*\r\n/.exec(stringAt(entry.value) ?? '') ?? [];
+      const isShellScript = /\.(?:ba)?sh$/.test(entry.key) || /^#!.*\b(?:a|ba|da|k|z)?sh\b/.test(firstLine);
+      if (firstLine === '' || !isShellScript) continue;
+      const message = l10n.t(
+        'Script "{0}" has Windows line endings (CR LF). Convert it to LF, and keep that with "text eol=lf" in .gitattributes.',
+        entry.key,
+      );
+      yield problemAtKey(data, entry, message);
+    }
+  },
+};

@@ -147,6 +147,16 @@ const KNOWN_PROBE_ERROR = namedGroup(
 const PROBE_EVENT = /^(?<probe>\w+) probe [\w ]+: [^]*?/;
 const RUNC_EXEC = /container process(?::| caused:?) \\*"?exec: \\*"(?<program>[^"\\]{1,300})\\*": /;
 
+/** How shells and `env` complain about a CR. `logTail` has turned a raw one into a line break. */
+const CR_ERROR = anyOf(
+  /set: (?:line \d+: )?[Ii]llegal option -\n/, // dash and BusyBox
+  /: \n: not found|set: \S{1,20}\n: invalid option/, // set: pipefail␍: invalid option name
+  /\\r'(?:: command not found|'\n)|\^M: bad interpreter/, // $'\r': command not found
+  /env: (?:can't execute )?\S{1,40}(?:\\r|\n)['’]?: No such file/, // env: 'bash\r': No such file
+);
+/** A program that logs much more has survived the error. */
+const NEAR_END = /(?![^]{1000})/;
+
 export const containers = {
   'runs-as-root': {
     messages: from('start', /runAsNonRoot and image will run as root|runAsUser breaks non-root policy/),
@@ -175,6 +185,23 @@ export const containers = {
     summary: ({ command }) => l10n.t('Command not found: {0}', command),
     remedy: () => l10n.t("Correct the container's command, or use an image that has it."),
     fix: 'command',
+  }),
+  'script-line-endings': {
+    messages: from('endedLog', inSequence(CR_ERROR, NEAR_END)),
+    summary: () => l10n.t('Script has Windows line endings'),
+    remedy: () =>
+      l10n.t(
+        'Convert the Windows line endings (CR LF) to LF, and keep that with "text eol=lf" in .gitattributes.',
+      ),
+  },
+  // runc has found the file, so the kernel misses its interpreter or dynamic linker.
+  'interpreter-not-found': defineCause<{ command: string }>({
+    messages: from('errorLine', /^exec (?<command>\S{1,300}): no such file or directory$/),
+    summary: ({ command }) => l10n.t("Can't run {0}: interpreter not found", command),
+    remedy: () =>
+      l10n.t(
+        'If this is a script with Windows line endings (CR LF), convert it to LF, and keep that with "text eol=lf" in .gitattributes. Otherwise, use an image that has the interpreter in its first line, or the C library that it was built for.',
+      ),
   }),
   'mount-not-shared': defineCause<{ path: string }>({
     messages: from('start', /is mounted on "?(?<path>[^ "]+)"? but it is not a shared/),

@@ -417,3 +417,17 @@ test('secret-ends-with-newline: warns once, unless the value may work', () => {
   assert.deepEqual(of(code, text, [mounting]), ['info@YQo=']);
   assert.deepEqual(of(code, secret('data: {jwt-secret: YQo=}')), ['info@YQo=']);
 });
+
+test('script-line-endings: reports shell scripts whose lines end with CR LF', () => {
+  const configMap = (entry: string): string =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: scripts}\ndata:\n  ${entry}\n`;
+  const one = (entry: string): string[] => of('script-line-endings', configMap(entry));
+  assert.deepEqual(one(String.raw`start.sh: "set -e\r\nrun\r\n"`), ['warning@start.sh']);
+  assert.deepEqual(one(String.raw`start: "#!/usr/bin/env bash\r\nrun\r\n"`), ['warning@start']);
+  assert.deepEqual(one(String.raw`app.ini: "a=1\r\n"`), []);
+  assert.deepEqual(one(String.raw`start.ps1: "#!/usr/bin/env pwsh\r\nrun\r\n"`), []);
+  assert.deepEqual(one(String.raw`reply.sh: "cat <<END\nHTTP/1.1 200 OK\r\nEND\n"`), []);
+  // YAML turns the file's own line endings into LF.
+  const block = configMap('start.sh: |\n    set -e\n    run').replaceAll('\n', '\r\n');
+  assert.deepEqual(of('script-line-endings', block), []);
+});

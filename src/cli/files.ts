@@ -1,12 +1,14 @@
-import { createReadStream } from 'node:fs';
+import { createReadStream, existsSync } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { memo } from '../base/memo.ts';
 import { anyOf } from '../base/patterns.ts';
 import { decodeText } from '../base/text.ts';
 import { ignoring } from '../manifests/workspace/gitIgnore.ts';
+import { kluctlNames } from '../manifests/yaml/kluctl.ts';
 import { MAX_MANIFEST_MB } from '../manifests/yaml/parse.ts';
-import { filesBelow, isYaml, pathFrom, readTextFile } from '../render/files.worker.ts';
+import { filesBelow, foldersAround, isYaml, pathFrom, readTextFile } from '../render/files.worker.ts';
 import { Boundary, ifReadable } from '../render/links.worker.ts';
 import type { Repositories } from '../render/repository.worker.ts';
 import { parseLazily } from '../render/trace.ts';
@@ -19,6 +21,8 @@ const OTHER_SOURCE = anyOf(
   /\.(?:j2|jinja2?|jsonnet|libsonnet|cue|tf|tftpl|tpl|tmpl|gotmpl|template|erb)$/i, // db.jsonnet
   /\.(?:dhall|pkl|k|nix|sh|json|ya?ml\.\w+)$/i, // db.yaml.in
 );
+
+const KLUCTL = 'part of a Kluctl project, which only Kluctl can render';
 
 /** Reading `manifest` parses the file, which takes about 60 times its size in memory. */
 export interface GivenFile extends NamedFile {
@@ -38,6 +42,8 @@ export class GivenFiles {
   readonly #coverage: Coverage;
   readonly #excluded: ReturnType<typeof ignoring>;
   readonly #seen = new Set<string>();
+  /** By folder. */
+  readonly #isKluctlRoot = new Map<string, boolean>();
 
   constructor(options: Options, repositories: Repositories, coverage: Coverage) {
     this.#options = options;
@@ -52,12 +58,18 @@ export class GivenFiles {
     const given = paths.filter((path) => path !== '-');
     for (const path of given) if ((await stat(path)).isDirectory()) this.workspace.push(resolve(path));
     for (const path of given) {
+      const reason = this.#whyExcluded(path);
       if (this.workspace.includes(resolve(path))) await this.#readFolder(path);
-      else if (this.isExcluded(path)) this.#coverage.skipPath(path, 'excluded');
+      else if (reason !== undefined) this.#coverage.skipPath(path, reason);
       else await this.#readFile(path);
     }
     // An editor can send unsaved text through standard input. Prefer this text to the file on disk.
-    if (paths.includes('-')) this.add(stdinName, await readLimited(stdinName, process.stdin));
+    if (paths.includes('-')) {
+      const text = await readLimited(stdinName, process.stdin);
+      // Only `--stdin-filename` can place the text in a project.
+      if (isYaml(stdinName) && this.#isOfKluctl(stdinName)) this.#coverage.skipPath(stdinName, KLUCTL);
+      else this.add(stdinName, text);
+    }
     // A mistyped path in a CI configuration must not look like a clean result.
     if (paths.length > 0 && this.files.size === 0 && this.#coverage.isEmpty)
       throw new UsageError(`No YAML files in ${paths.join(', ')}.`);
@@ -76,8 +88,23 @@ export class GivenFiles {
     );
   }
 
+  isExcluded(path: string): boolean {
+    return this.#whyExcluded(path) !== undefined;
+  }
+
+  #whyExcluded(path: string, isFolder = false): string | undefined {
+    if (this.#matchesExclude(path, isFolder)) return 'excluded';
+    return !isFolder && this.#isOfKluctl(path) ? KLUCTL : undefined;
+  }
+
+  #isOfKluctl(path: string): boolean {
+    return foldersAround(dirname(resolve(path))).some((folder) =>
+      memo(this.#isKluctlRoot, folder, () => kluctlNames.some((name) => existsSync(join(folder, name)))),
+    );
+  }
+
   /** Returns whether `--exclude` matches a path, as seen from the current folder or a given one. */
-  isExcluded(path: string, isFolder = false): boolean {
+  #matchesExclude(path: string, isFolder: boolean): boolean {
     return this.workspace
       .map((folder) => pathFrom(folder, path))
       .filter((inner) => inner !== '' && !inner.startsWith('../'))
@@ -88,14 +115,16 @@ export class GivenFiles {
     const repository = await this.#repositories.around(resolve(folder), this.workspace);
     // Whoever names an ignored folder, such as one with generated manifests, wants it checked.
     const respectsGit = !(await repository.ignores(folder, true));
+    const whyUnwanted = async (path: string, isFolder: boolean): Promise<string | undefined> => {
+      if (respectsGit && (await repository.ignores(path, isFolder))) return 'listed in .gitignore';
+      if (await isGoVendorFolder(path)) return 'dependencies of a Go module';
+      return !isFolder && repository.skipsAsSnapshot(path)
+        ? 'test snapshots; name them to check them'
+        : undefined;
+    };
     const isWanted = async (path: string, isFolder: boolean): Promise<boolean> => {
       if (!isFolder && !isYaml(path) && !OTHER_SOURCE.test(path)) return false;
-      let reason: string | undefined;
-      if (this.isExcluded(path, isFolder)) reason = 'excluded';
-      else if (respectsGit && (await repository.ignores(path, isFolder))) reason = 'listed in .gitignore';
-      else if (await isGoVendorFolder(path)) reason = 'dependencies of a Go module';
-      else if (!isFolder && repository.skipsAsSnapshot(path))
-        reason = 'test snapshots; name them to check them';
+      const reason = this.#whyExcluded(path, isFolder) ?? (await whyUnwanted(path, isFolder));
       if (reason !== undefined && (isFolder || isYaml(path)))
         this.#coverage.skipPath(
           isFolder ? `${path}/` : path,

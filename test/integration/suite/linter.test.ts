@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -104,6 +104,21 @@ describe('the linter in the editor', () => {
   afterEach(closeEditors);
 
   after(() => Promise.all(temp.map((made) => rm(made, { recursive: true, force: true, maxRetries: 5 }))));
+
+  it("doesn't check the files of a Kluctl project", async () => {
+    const [project, other] = [await folder(), await folder()];
+    await writeFile(join(project, '.kluctl.yaml'), 'targets: [{name: lab}]\n');
+    await mkdir(join(project, 'app'));
+    const open = async (path: string): Promise<vscode.TextDocument> => {
+      await writeFile(path, broken);
+      return (await vscode.window.showTextDocument(vscode.Uri.file(path), { preview: false })).document;
+    };
+    const inside = await open(join(project, 'app', 'db.yaml'));
+    const outside = await open(join(other, 'db.yaml'));
+    await until('the finding', () => codes(outside).includes('mount-without-volume'));
+    await idle();
+    assert.deepEqual(codes(inside), []);
+  });
 
   it('keeps findings while a document has syntax errors', async () => {
     const { document } = await openText(broken);

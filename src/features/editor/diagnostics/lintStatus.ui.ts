@@ -77,7 +77,7 @@ export class LintStatus extends DisposableStore {
     const state = this.#linter.state(document);
     const unfinished = document.version <= (this.#unfinished.get(document) ?? -1);
     const findings = state === 'checked' ? this.#linter.findings(document) : [];
-    const isUrgent = unfinished || ['off', 'failed', 'waiting'].includes(state);
+    const isUrgent = unfinished || ['off', 'kluctl', 'failed', 'waiting'].includes(state);
     const rendered = isUrgent ? undefined : this.#renderings.loaded?.statusOf(document, findings);
     if (rendered || state === 'none') return rendered;
     const omissions = this.#linter.omissions(document);

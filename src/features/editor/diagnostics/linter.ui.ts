@@ -19,6 +19,7 @@ import { type Documents, largestManifest } from '../documents.ui.ts';
 import { isExcluded, type WorkspaceManifests } from '../workspaceManifests.ui.ts';
 import type { CommittedManifests } from './committedManifests.ui.ts';
 import { keepFindings, type Shown } from './keepFindings.ts';
+import { KluctlProjects } from './kluctlProjects.ui.ts';
 import type { LiveFacts } from './liveFacts.ui.ts';
 import type { LintState } from './statusText.ts';
 
@@ -43,6 +44,7 @@ export class Linter extends DisposableStore {
   readonly #deps: LinterDeps;
   readonly #caches = new WeakMap<vscode.TextDocument, LintCache>();
   readonly #changed = this.add(new Emitter<void>());
+  readonly #kluctl = this.add(new KluctlProjects());
   #checked = new WeakMap<vscode.TextDocument, CheckedVersion>();
   #generation = 0;
   #verdicts: ReadonlyMap<string, readonly BuildResults[]> = new Map();
@@ -59,6 +61,12 @@ export class Linter extends DisposableStore {
     };
     for (const { onDidChange } of [deps.workspace, deps.committed, deps.loader, deps.facts])
       this.add(onDidChange(changed));
+    this.add(
+      this.#kluctl.onDidChange(() => {
+        this.forget();
+        changed();
+      }),
+    );
   }
 
   /** Called when any document has changed. */
@@ -77,7 +85,7 @@ export class Linter extends DisposableStore {
     const manifest = this.#deps.documents.get(document);
     const hasValues = hasChartValues(document.uri, manifest);
     if (!manifest || (!hasValues && !looksLikeManifest(manifest))) return 'none';
-    if (!this.options(document.uri)) return 'off';
+    if (!this.options(document.uri)) return this.#kluctl.contain(document.uri) ? 'kluctl' : 'off';
     if (manifest.templated) return 'template';
     if (!looksLikeManifest(manifest)) return 'values';
     if (this.#deps.loader.failed) return 'failed';
@@ -110,7 +118,8 @@ export class Linter extends DisposableStore {
   /** Returns the options for a file or folder, or undefined if the linter is turned off there. */
   options(uri: vscode.Uri): Pick<LintOptions, 'severities' | 'version'> | undefined {
     const section = vscode.workspace.getConfiguration(lintSection, uri);
-    if (!section.get<boolean>('enabled', true) || isExcluded(uri)) return undefined;
+    if (!section.get<boolean>('enabled', true) || isExcluded(uri) || this.#kluctl.contain(uri))
+      return undefined;
     // VS Code returns a proxy, which can't be sent to the worker.
     const severities = { ...section.get<Record<string, SeveritySetting>>('severity') };
     // A live set is linted without its budgets, which may well exist.

@@ -3,7 +3,16 @@ import type { Finding } from '../../../manifests/lint/rule.ts';
 
 /** The state of a document's check. `none`: the document isn't a manifest. */
 export type LintState =
-  'none' | 'template' | 'values' | 'other-kinds' | 'too-large' | 'off' | 'failed' | 'waiting' | 'checked';
+  | 'none'
+  | 'template'
+  | 'values'
+  | 'other-kinds'
+  | 'too-large'
+  | 'off'
+  | 'kluctl'
+  | 'failed'
+  | 'waiting'
+  | 'checked';
 
 type Counted = readonly Pick<Finding, 'severity'>[];
 
@@ -40,6 +49,8 @@ export function describeCheck(result: CheckResult): Status {
       return uncheckedStatus(omissions[0] ?? l10n.t('Save the file in a trusted workspace to check it'));
     case 'template':
       return uncheckedStatus(l10n.t('Only the templates of charts are checked, on save'));
+    case 'kluctl':
+      return uncheckedStatus(l10n.t('Only Kluctl can render the files of a Kluctl project'));
     case 'values':
       return { ...uncheckedStatus(l10n.t('These values need their chart')), opens: 'values' };
     case 'too-large':

@@ -1,3 +1,4 @@
+import { keyOf } from '../../workspace/repository/uris.ts';
 import { memo } from '../../../base/memo.ts';
 import { parsePodName } from '../../../domain/names.ts';
 import { withoutAddedLabels } from '../../../domain/podLabels.ts';
@@ -68,8 +69,9 @@ function distantUsers(
 ): readonly LocatedSet[] {
   if (sets.length === 0) return sets;
   if (!workloadsBehind(scope, object, object.namespace).some((pods) => scope.isTogether(pods))) return sets;
-  const levels = scope.kustomizations.beside(file.uri);
-  return sets.filter((set) => levels.some((applies) => applies(set.file.uri)));
+  return sets.filter((set) =>
+    scope.repository.beside(file.uri).some((ring) => ring.has(keyOf(set.file.uri))),
+  );
 }
 
 export const selectorOf = ({ node }: KubeObject) => labelsIn(mapAt(node, 'spec', 'selector'));

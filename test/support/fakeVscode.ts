@@ -242,8 +242,12 @@ export const workspace = {
       path in fake.files
         ? Promise.resolve(Buffer.from(fake.files[path] ?? ''))
         : Promise.reject(new FileSystemError()),
-    stat: ({ path }: Uri) =>
-      Promise.resolve({ type: path in fake.files ? FileType.File : FileType.Directory }),
+    stat({ path }: Uri) {
+      if (path in fake.files) return Promise.resolve({ type: FileType.File });
+      return Object.keys(fake.files).some((file) => file.startsWith(posix.join(path, '/')))
+        ? Promise.resolve({ type: FileType.Directory })
+        : Promise.reject(new FileSystemError());
+    },
     readDirectory: ({ path }: Uri) =>
       Promise.resolve(
         Object.keys(fake.files)
@@ -254,7 +258,11 @@ export const workspace = {
   openTextDocument: (what: Uri | { readonly content: string }) =>
     Promise.resolve(
       what instanceof Uri
-        ? { uri: what, getText: () => fake.files[what.path] ?? '' }
+        ? {
+            uri: what,
+            languageId: /\.ya?ml$/.test(what.path) ? 'yaml' : 'other',
+            getText: () => fake.files[what.path] ?? '',
+          }
         : { uri: { untitled: what.content }, getText: () => what.content },
     ),
   getConfiguration: () => ({

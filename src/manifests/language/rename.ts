@@ -114,7 +114,7 @@ export function rename(files: readonly ManifestFile[], uri: string, offset: numb
 }
 
 /**
- * Separates the uses that are deployed with the target, or with its definition there. The others may go to
+ * Separates the uses that are deployed with the target, or with its definition. The others may go to
  * another cluster, which has its own object of that name.
  */
 function partition(
@@ -129,12 +129,15 @@ function partition(
     const deployers = new Set([...new Set(anchors.map(deployersOf))].flat());
     return (occurrence: Occurrence): boolean => deployersOf(occurrence).some((one) => deployers.has(one));
   };
-  const definitions = same.filter(({ role }) => role === 'definition').filter(deployedWith([target]));
-  const isTogether = deployedWith([target, ...definitions]);
-  const { together = [], others = [] } = Object.groupBy(same, (one) =>
-    isTogether(one) ? 'together' : 'others',
-  );
-  return { together, others };
+  const definitions = same.filter(({ role }) => role === 'definition');
+  let together: readonly Occurrence[] = [target];
+  // A changed use in a base needs the definitions in all of its overlays.
+  for (let before = 0; together.length > before;) {
+    before = together.length;
+    together = same.filter(deployedWith([target, ...definitions.filter(deployedWith(together))]));
+  }
+  const changed = new Set(together);
+  return { together, others: same.filter((one) => !changed.has(one)) };
 }
 
 function editsByFile(occurrences: readonly Occurrence[], name: string): Renaming {

@@ -14,6 +14,8 @@ import { temporaryFolder, writeFiles } from './support.ts';
 
 const kubectl = await ensureKubectl(console.error);
 const ROOT = 'file:///repository/';
+/** The plugins and patches of which only a build tells the result. */
+const RENAMES = /(?:Prefix|Namespace)Transformer|\/metadata\/name/;
 
 interface Built {
   readonly kind: string;
@@ -35,6 +37,10 @@ function compare({ files: texts, top }: RandomTree, built: readonly Built[]): bo
     paths: readonly string[],
   ) => `${kind} ${namespace}/${name} ${[...new Set(paths)].sort().join()}`;
   const unknown = new Set(sets.filter(({ isCertain }) => !isCertain).map((set) => pathsOf(set)[0]));
+  assert.ok(
+    unknown.size === 0 || Object.values(texts).some((text) => RENAMES.test(text)),
+    'a needless unknown',
+  );
   const known = built.filter(({ metadata }) => !unknown.has(metadata.annotations[FROM]));
   assert.deepEqual(
     sets
@@ -81,5 +87,4 @@ test('the model of random trees agrees with kubectl kustomize, or says "unknown"
     compared++;
   }
   t.diagnostic(`${compared} trees, ${unknown} with an unknown set. kubectl refused ${refused} others.`);
-  assert.ok(unknown < compared / 3);
 });

@@ -64,10 +64,12 @@ export function overlaysOf(structure: Structure, uri: string): readonly Layer[] 
   if (itself) return [itself.layer];
   // Kustomize doesn't read a kustomization with another file name.
   const isRead = (layer: Layer): boolean => isKustomization(layer.uri);
-  const reachesTopUnchanged = (layer: Layer): boolean =>
-    graph
-      .above([layer], (above) => isRead(above) && !replaces(structure, above, layer))
+  const reachesTopUnchanged = (layer: Layer): boolean => {
+    const replaces = replacersOf(structure, layer);
+    return graph
+      .above([layer], (above) => isRead(above) && !replaces(above))
       .some((above) => !graph.includersOf(above).some(isRead));
+  };
   const alone = new Set(
     listings
       .filter(({ role, layer }) => role === 'kustomization' || role === 'patch' || reachesTopUnchanged(layer))
@@ -93,17 +95,24 @@ function unreadableSiblings(graph: Graph, uri: string, overlays: readonly Layer[
   );
 }
 
-/** Returns whether a kustomization is applied in place of a base. Apps with own namespaces stay separate. */
-function replaces(structure: Structure, above: Layer, base: Layer): boolean {
+/** Tests whether a kustomization is applied in place of a base. Apps with own namespaces stay separate. */
+function replacersOf(structure: Structure, base: Layer): (above: Layer) => boolean {
   const { graph } = structure;
+  const hasOverlay = graph.includersOf(base).some((user) => isOverlay(graph, user));
   const moves = ({ naming }: Deployment): boolean =>
     (naming.namespace ?? naming.defaultNamespace) !== undefined;
-  if (isApplied(structure, above) && deploymentsAt(structure, above.uri, above).every(moves)) return true;
-  const isOneOfSeveralApps =
-    base.naming.namespace !== undefined &&
-    above.naming.namespace === undefined &&
-    graph.basesOf(above).filter(isBuildable).length > 1;
-  return isOverlay(graph, above) && !isOneOfSeveralApps;
+  return (above) => {
+    if (
+      isApplied(structure, above) &&
+      (hasOverlay || deploymentsAt(structure, above.uri, above).every(moves))
+    )
+      return true;
+    const isOneOfSeveralApps =
+      base.naming.namespace !== undefined &&
+      above.naming.namespace === undefined &&
+      graph.basesOf(above).filter(isBuildable).length > 1;
+    return isOverlay(graph, above) && !isOneOfSeveralApps;
+  };
 }
 
 /**

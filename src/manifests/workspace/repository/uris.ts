@@ -11,6 +11,7 @@ export function folderOf(uri: string): string {
 /** Returns the folders around a file or folder, the innermost first. */
 export function foldersAbove(uri: string): readonly string[] {
   const folders: string[] = [];
-  for (let at = folderOf(uri); at.includes('/') && !at.endsWith('/'); at = folderOf(at)) folders.push(at);
+  const pathStart = /^[^/]*(?:\/\/[^/]*)?/.exec(uri)?.[0].length ?? 0;
+  for (let at = uri; at.length > pathStart;) folders.push((at = folderOf(at)));
   return folders;
 }

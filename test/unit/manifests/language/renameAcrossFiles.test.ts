@@ -78,7 +78,7 @@ describe('names under kustomizations', () => {
     check({
       ...teams,
       'billing/a.yaml': service('name: «‸db», namespace: replaced'),
-      'crm/a.yaml': client('db:5432,«db».billing.svc,db.crm.svc,db.replaced.svc'),
+      'crm/a.yaml': client('db:5432,‹db›.billing.svc,db.crm.svc,db.replaced.svc'),
       'crm/b.yaml': service('name: db'),
     }));
 
@@ -88,7 +88,7 @@ describe('names under kustomizations', () => {
       'base/a.yaml': service('name: «‸db»'),
       'prod/a.yaml': client('«db»:5432'),
       'test/a.yaml': client('«db»:5432'),
-      'crm/a.yaml': client('db:5432,«db».prod.svc,«db».test.svc,db.crm.svc'),
+      'crm/a.yaml': client('db:5432,‹db›.prod.svc,‹db›.test.svc,db.crm.svc'),
     }));
 
   it("renames each overlay's object that a base refers to", () =>
@@ -117,6 +117,24 @@ describe('names under kustomizations', () => {
       'loose/a.yaml': object('ConfigMap', 'name: «‸ca»'),
       'app/kustomization.yaml': kustomization('', 'https://example.com/app', 'patches: [{path: p.yaml}]'),
       'app/p.yaml': object('ConfigMap', 'name: ca'),
+    }));
+
+  it("has a base's objects in the namespace that a component sets", () =>
+    check({
+      'base/kustomization.yaml': kustomization('', 'a.yaml'),
+      'base/a.yaml': service('name: «‸db»'),
+      'move/kustomization.yaml': 'kind: Component\nnamespace: shop\n',
+      'prod/kustomization.yaml': kustomization('', '../base, a.yaml', 'components: [../move]'),
+      'prod/a.yaml': client('«db».shop.svc,db.crm.svc'),
+    }));
+
+  it("renames an object in a plugin's patch", () =>
+    check({
+      'base/kustomization.yaml': kustomization('', 'a.yaml'),
+      'base/a.yaml': object('ConfigMap', 'name: «‸ca»'),
+      'prod/kustomization.yaml': kustomization('', '../base', 'transformers: [plugin.yaml]'),
+      'prod/plugin.yaml': object('PatchTransformer', 'name: p', 'path: p.yaml', 'builtin'),
+      'prod/p.yaml': object('ConfigMap', 'name: «ca»'),
     }));
 
   it('renames a key in an object and in its patch', () =>
@@ -230,6 +248,7 @@ describe('renaming under namePrefix and nameSuffix', () => {
     check({
       ...base,
       ...prod,
+      'kustomization.yaml': kustomization('', 'prod, test, crm/a.yaml'),
       'test/kustomization.yaml': kustomization('test', '../base'),
       'crm/a.yaml': client('«db».test.svc,‹db›.prod.svc'),
     }));
@@ -241,6 +260,37 @@ describe('renaming under namePrefix and nameSuffix', () => {
     const edits = possibleRenames(files, uri, offset, 'other').get('file:///prod/a.yaml') ?? [];
     assert.equal(applyEdits(secret('prod-db'), edits), secret('prod-other'));
   });
+});
+
+describe('renaming in several deployments', () => {
+  const clusters = {
+    'dev/kustomization.yaml': kustomization('shop', 'a.yaml, b.yaml'),
+    'dev/a.yaml': service('name: «‸db»'),
+    'dev/b.yaml': client('«db»:5432'),
+    'live/kustomization.yaml': kustomization('shop', 'b.yaml'),
+  };
+
+  it('only offers a use that may go to another cluster', () =>
+    check({ ...clusters, 'live/b.yaml': client('‹db›:5432') }));
+
+  it('changes a use in another folder that Flux deploys with the definition', () =>
+    check({
+      'apps/db/a.yaml': service('name: «‸db», namespace: shop'),
+      'apps/web/a.yaml': client('«db».shop.svc'),
+      'other/a.yaml': client('‹db›.shop.svc'),
+      'sync.yaml': object(
+        'Kustomization',
+        'name: a',
+        'spec: {path: ./apps}',
+        'kustomize.toolkit.fluxcd.io/v1',
+      ),
+    }));
+
+  it("offers a use in a chart's template", () =>
+    check({
+      'platform/a.yaml': object('ConfigMap', 'name: «‸flags»'),
+      'chart/templates/a.yaml': `{{- if .Values.on }}\n${reader('‹flags›')}{{- end }}\n`,
+    }));
 });
 
 describe('renaming a Service', () => {

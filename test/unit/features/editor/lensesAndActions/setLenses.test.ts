@@ -211,11 +211,11 @@ describe('lensesOf', () => {
     assert.equal(replicas, 3);
     const { unready, ...healthy } = daemonSet;
     assert.ok(unready);
-    const usual = ['Port Forward', 'Show Pod Logs', 'Restart', 'More…'];
+    const usual = ['fluentd in db (assumed): 5/5 ready', 'Port Forward', 'Show Pod Logs', 'Restart', 'More…'];
     const shown = (reaches: number, notReady = 0): unknown[] =>
       titles(1, { row: healthy, placementPreview: { ...placementPreview, reaches, notReady } });
-    assert.deepEqual(shown(5), [...usual, '5/5 ready']);
-    assert.deepEqual(shown(3), [...usual, '5/5 ready', 'Will run on 3 of 7 nodes']);
+    assert.deepEqual(shown(5), usual);
+    assert.deepEqual(shown(3), [...usual, 'Will run on 3 of 7 nodes']);
     assert.equal(shown(6).at(-1), 'Will run on 6 of 7 nodes');
     // Failed nodes, with and without pods.
     assert.deepEqual(shown(3, 2), shown(5));

@@ -1,0 +1,265 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { diffScheme, editScheme, logScheme, yamlScheme } from '../../../src/host/contributions.ts';
+import { fake, type Uri, window } from '../../support/fakeVscode.ts';
+import { fakeWindow, type Files, showTab, uriOf } from './fakeWindow.ts';
+
+const { findTarget } = await import('../../../src/targets/findTarget.ui.ts');
+
+const object = (apiVersion: string, kind: string, name: string, spec = '{}'): string =>
+  `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {name: ${name}}\nspec: ${spec}\n`;
+const set = (name: string): string => object('apps/v1', 'StatefulSet', name);
+const flux = (spec: string): string =>
+  object('kustomize.toolkit.fluxcd.io/v1', 'Kustomization', 'a', `{${spec}}`);
+const argo = (path: string, namespace: string): string =>
+  object(
+    'argoproj.io/v1alpha1',
+    'Application',
+    'a',
+    `{source: {path: ${path}}, destination: {namespace: ${namespace}}}`,
+  );
+const overlay = (name: string): Files => ({
+  [`${name}/kustomization.yaml`]: `namespace: ${name}\nresources: [../base]\npatches: [{path: patch.yaml}]`,
+  [`${name}/patch.yaml`]: set('web'),
+});
+
+const base = { 'base/kustomization.yaml': 'resources: [web.yaml]', 'base/web.yaml': set('web') };
+const both = { ...base, ...overlay('dev'), ...overlay('prod') };
+const chart = { 'chart/Chart.yaml': 'name: db', 'chart/values.yaml': 'replicas: 3' };
+const devChosen = { 'overlays.dev': ['file:///dev'] };
+
+interface Row {
+  /** `open.yaml` is always open in the background. */
+  readonly files?: Files;
+  /** A document, or the sides of a diff. */
+  readonly front?: string | readonly string[];
+  readonly selected?: readonly string[];
+  /** Defaults to `prod`. */
+  readonly context?: string;
+  readonly stored?: Readonly<Record<string, unknown>>;
+  readonly ignored?: RegExp;
+  /** False if no CodeLens shows the chosen overlay. */
+  readonly hasLens?: false;
+  readonly compares?: true;
+  /** The entries of the expected question. The first is chosen. */
+  readonly asks?: readonly string[];
+  /** The sources and their place, or the refusal. */
+  readonly target: string | RegExp;
+}
+
+const table: Readonly<Record<string, Row>> = {
+  'a file': { files: { 'a.yaml': set('a') }, front: 'a.yaml', target: 'file a.yaml → prod/sidebar' },
+  'a broken file': { files: { 'a.yaml': 'a: [' }, front: 'a.yaml', target: 'file a.yaml → prod/sidebar' },
+  'a note': { files: { 'a.md': set('a') }, front: 'a.md', target: 'file open.yaml → prod/sidebar' },
+  'a log': { front: `${logScheme}:db-0.log`, target: 'file open.yaml → prod/sidebar' },
+  'a live object': { front: `${yamlScheme}:db.yaml`, target: /doesn't show one of your files/ },
+  'a live edit': { front: `${editScheme}:db.yaml`, target: /shows a live object/ },
+  'the diff of a manifest, after a switch of contexts': {
+    front: [`${diffScheme}:live/a.yaml`, `${diffScheme}:compared/a.yaml`],
+    target: 'file a.yaml → dev/shop',
+  },
+  'the diff of staged changes, or of a commit': {
+    files: { 'a.yaml': set('a') },
+    front: ['git:a.yaml', 'git:a.yaml'],
+    target: 'file a.yaml → prod/sidebar',
+  },
+  "Git's version of a patch": {
+    files: both,
+    front: 'git:dev/patch.yaml',
+    target: 'overlay dev → prod/sidebar',
+  },
+  "Git's version of a deleted file": { front: 'git:gone.yaml', target: /doesn't show one of your files/ },
+  "a chart's values": { files: chart, front: 'chart/values.yaml', target: /part of a Helm chart/ },
+  "a chart's values, to compare": {
+    files: chart,
+    front: 'chart/values.yaml',
+    compares: true,
+    target: /check the upgrade/,
+  },
+
+  'a patch': { files: both, front: 'dev/patch.yaml', target: 'overlay dev → prod/sidebar' },
+  'a patch below a kustomization that collects all overlays': {
+    files: { ...both, 'kustomization.yaml': 'resources: [dev, prod]' },
+    front: 'dev/patch.yaml',
+    target: 'overlay dev → prod/sidebar',
+  },
+  'a patch that its kustomization no longer lists': {
+    files: { ...both, 'dev/kustomization.yaml': 'resources: [../base]' },
+    front: 'dev/patch.yaml',
+    target: /seems to be a patch/,
+  },
+  'a Job beside a kustomization': {
+    files: { ...both, 'dev/job.yaml': object('batch/v1', 'Job', 'once') },
+    front: 'dev/job.yaml',
+    target: 'file dev/job.yaml → prod/sidebar',
+  },
+  "a generator's file": {
+    files: { 'a/kustomization.yaml': 'configMapGenerator: [{name: a, envs: [.env]}]', 'a/.env': 'A=1' },
+    front: 'a/.env',
+    target: 'overlay a → prod/sidebar',
+  },
+
+  'a base with one overlay': {
+    files: { ...base, ...overlay('dev') },
+    front: 'base/web.yaml',
+    target: 'overlay dev → prod/sidebar',
+  },
+  'a base with two': {
+    files: both,
+    front: 'base/web.yaml',
+    asks: ['dev', 'prod'],
+    target: 'overlay dev → prod/sidebar',
+  },
+  'a base whose overlay was chosen in this context': {
+    files: both,
+    front: 'base/web.yaml',
+    context: 'dev',
+    stored: devChosen,
+    target: 'overlay dev → dev/sidebar',
+  },
+  'a base whose overlay was chosen in another context': {
+    files: both,
+    front: 'base/web.yaml',
+    stored: { ...devChosen, context: 'dev' },
+    asks: ['dev', 'prod'],
+    target: 'overlay dev → prod/sidebar',
+  },
+  'a base whose overlay was chosen without a context': {
+    files: both,
+    front: 'base/web.yaml',
+    stored: { 'overlays.': ['file:///prod'] },
+    asks: ['prod', 'dev'],
+    target: 'overlay prod → prod/sidebar',
+  },
+  'a base whose choice no CodeLens shows': {
+    files: both,
+    front: 'base/web.yaml',
+    stored: { 'overlays.prod': ['file:///prod'] },
+    hasLens: false,
+    asks: ['prod', 'dev'],
+    target: 'overlay prod → prod/sidebar',
+  },
+  'a base whose chosen overlay has a merge conflict': {
+    files: { ...both, 'dev/kustomization.yaml': '<<<<<<< HEAD\nresources: [../base]\n=======\n>>>>>>> b\n' },
+    front: 'base/web.yaml',
+    context: 'dev',
+    stored: devChosen,
+    target: 'overlay dev → dev/sidebar',
+  },
+  'a base with an unreadable overlay, and no choice': {
+    files: { ...both, 'dev/kustomization.yaml': 'resources: [' },
+    front: 'base/web.yaml',
+    asks: ['dev', 'prod'],
+    target: 'overlay dev → prod/sidebar',
+  },
+  'a base whose chosen overlay Git ignores': {
+    files: both,
+    front: 'base/web.yaml',
+    context: 'dev',
+    stored: devChosen,
+    ignored: /dev/,
+    target: 'overlay dev → dev/sidebar',
+  },
+  'a base whose chosen overlay is gone': {
+    files: { ...base, ...overlay('prod') },
+    front: 'base/web.yaml',
+    context: 'dev',
+    stored: devChosen,
+    asks: ['prod'],
+    target: 'overlay prod → dev/sidebar',
+  },
+  'a base that is selected with a patch': {
+    files: both,
+    selected: ['base/web.yaml', 'prod/patch.yaml'],
+    target: 'overlay prod → prod/sidebar',
+  },
+
+  "a file in an Application's folder": {
+    files: { 'audit/a.yaml': set('a'), 'app.yaml': argo('audit', 'audit') },
+    front: 'audit/a.yaml',
+    target: 'file audit/a.yaml → prod/audit',
+  },
+  'a kustomization that Flux moves': {
+    files: { ...base, 'sync.yaml': flux('path: ./base, targetNamespace: books') },
+    front: 'base/web.yaml',
+    target: 'overlay base (moved to books) → prod/books',
+  },
+  'a folder that two Applications deploy': {
+    files: { 'db/a.yaml': set('a'), 'apps.yaml': `${argo('db', 'one')}---\n${argo('db', 'two')}` },
+    front: 'db/a.yaml',
+    asks: ['db (namespace one)', 'db (namespace two)'],
+    target: 'file db/a.yaml → prod/one',
+  },
+  'a base that Flux deploys through a mere list of bases': {
+    files: {
+      ...base,
+      ...overlay('prod'),
+      'cache/kustomization.yaml': 'resources: []',
+      'staging/kustomization.yaml': 'resources: [../base, ../cache]',
+      'clusters/staging/apps.yaml': flux('path: ./staging'),
+    },
+    front: 'base/web.yaml',
+    asks: ['prod', 'staging'],
+    target: 'overlay prod → prod/sidebar',
+  },
+  "a namespace from one of Flux's variables": {
+    files: { ...base, 'sync.yaml': flux("path: ./base, targetNamespace: '${NS}'") },
+    front: 'base/web.yaml',
+    target: /from a variable/,
+  },
+  'the files of two Applications': {
+    files: {
+      'a/a.yaml': set('a'),
+      'b/b.yaml': set('b'),
+      'apps.yaml': `${argo('a', 'one')}---\n${argo('b', 'two')}`,
+    },
+    selected: ['a/a.yaml', 'b/b.yaml'],
+    target: /different namespaces: one, two/,
+  },
+};
+
+const compared = {
+  sources: [{ type: 'file', uri: uriOf('a.yaml') }],
+  where: { context: 'dev', server: 'https://dev', namespace: 'shop' },
+};
+const differences = { targetOf: ({ path }: Uri) => (path.startsWith('/compared/') ? compared : undefined) };
+
+async function targetOf(row: Row): Promise<string> {
+  const deps = fakeWindow({ 'open.yaml': set('open'), ...row.files }, row);
+  const front = [row.front ?? []].flat();
+  showTab(front, ['open.yaml']);
+  const document = { uri: uriOf(front[0] ?? '') } as never;
+  const use = await deps.overlays.useOf(uriOf(front[0] ?? '') as never);
+  if (row.hasLens !== false && use.type === 'deployed' && use.chosen)
+    deps.overlays.shownIn.set(document, use.chosen.id);
+  window.visibleTextEditors = [{ document }];
+  const selected = row.selected?.map(uriOf);
+  const command = { title: 'Apply Manifest', changes: !row.compares };
+  const { sources, where } = await findTarget(
+    { ...deps, differences } as never,
+    [selected?.[0], selected],
+    command,
+  );
+  const names = sources.map(
+    ({ type, uri, forcedNamespace }) =>
+      `${type} ${uri.path.slice(1)}${forcedNamespace ? ` (moved to ${forcedNamespace})` : ''}`,
+  );
+  return `${names.join()} → ${where.context}/${where.namespace}`;
+}
+
+for (const [name, row] of Object.entries(table)) {
+  test(`the target of ${name}`, async () => {
+    fake.reset(...(row.asks?.slice(0, 1) ?? []));
+    const { target } = row;
+    if (typeof target === 'string') assert.equal(await targetOf(row), target);
+    else
+      await assert.rejects(targetOf(row), ({ message }: Error) => {
+        assert.match([message, ...fake.texts('information')].join(), target);
+        return true;
+      });
+    assert.deepEqual(
+      fake.texts('pick').flatMap((text) => text.split('\n').slice(1)),
+      row.asks ?? [],
+    );
+  });
+}

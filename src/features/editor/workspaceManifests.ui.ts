@@ -48,12 +48,15 @@ export class WorkspaceManifests extends DisposableStore {
   readonly #included = new Set<string>();
   #reading: Promise<void> | undefined;
   #completing: Promise<void> | undefined;
+  /** A rename searches twice, before and after the new name is typed. The next change on disk frees this. */
+  #lastFound = new Map<string, ManifestFile>();
 
   readonly onDidChange = this.#changed.event;
 
   constructor({ log }: { readonly log: (message: string) => void }) {
     super();
     this.#log = log;
+    this.add(this.onDidChange(() => this.#lastFound.clear()));
   }
 
   /** Starts reading. Until a file is read, it is missing from {@link files}. */
@@ -136,8 +139,10 @@ export class WorkspaceManifests extends DisposableStore {
         const message = vscode.l10n.t('{0} is larger than {1} MB.', uri.path, MAX_MANIFEST_MB);
         throw new UserError({ code: 'invalid', message });
       }
-      found.push({ uri: key, manifest: parse(content) });
+      const known = this.#lastFound.get(key);
+      found.push(known?.manifest.text === content ? known : { uri: key, manifest: parse(content) });
     }
+    this.#lastFound = new Map(found.map((file) => [file.uri, file]));
     return found;
   }
 

@@ -63,7 +63,8 @@ export function findUse(
     const there = byFolder.get(folder) ?? [];
     const chosen = there.find((one) => one.id === id || (id === folder && there.length === 1));
     // Nothing takes the place of a choice that has disappeared, as on another branch.
-    const isGone = there.length > 0 || (isShared && !hasFolder(folder, id, files));
+    const isGone =
+      there.length > 0 || (isShared && !model.graph.layerAt(folder) && !model.appliers.names(folder));
     if (chosen || isGone) return { type: 'deployed', all, chosen };
   }
   return { type: 'deployed', all, chosen: only };
@@ -71,10 +72,4 @@ export function findUse(
 
 export function folderOfId(id: string): string {
   return id.replace(/#.*/, '');
-}
-
-/** Only the folder of an applier needs no kustomization. */
-function hasFolder(folder: string, id: string, files: readonly ManifestFile[]): boolean {
-  if (modelOf(files).graph.layerAt(folder)) return true;
-  return id !== folder && files.some(({ uri }) => uri.startsWith(`${folder}/`));
 }

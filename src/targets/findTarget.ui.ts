@@ -13,7 +13,7 @@ import { stateRequests } from '../state/protocol.ts';
 import { findChartFolder } from './chartFiles.ui.ts';
 import { chooseAmong, chooseManifest } from './chooseManifest.ui.ts';
 import type { Deployed } from './fileUse.ui.ts';
-import { overlayName } from './names.ui.ts';
+import { applierError, isBuilt, overlayName } from './names.ui.ts';
 import { parseOutputUri } from './outputUri.ui.ts';
 import type { Overlays } from './overlays.ui.ts';
 import { changesInFront, isUserFile, urisInFront, workingFileOf } from './tabs.ui.ts';
@@ -55,11 +55,10 @@ export async function findTarget(
     const target = await ofTab(deps, uri, command);
     if (target) return target;
   }
-  const shown = await workingFiles(
-    deps,
-    inFront.length > 0 ? inFront.toReversed().slice(0, 1) : changesInFront(),
-  );
-  if (shown.length === 0) await assertNoManifestIn(inFront);
+  const changes = changesInFront();
+  const withCursor = await workingFiles(deps, inFront.slice(-1));
+  const shown = withCursor.length > 0 ? withCursor : await workingFiles(deps, changes);
+  if (shown.length === 0) await assertNoManifestIn(inFront, changes);
   const file = await (shown.length > 0
     ? chooseAmong(command.title, shown)
     : chooseManifest(command.title, deps.choices.lastScaffold));
@@ -80,9 +79,13 @@ async function workingFiles(
 }
 
 /** With a manifest in front, the user would take the plan of another file for its plan. @throws UserError */
-async function assertNoManifestIn(uris: readonly vscode.Uri[]): Promise<void> {
-  for (const uri of uris) {
-    if (!(await showsManifest(uri))) continue;
+async function assertNoManifestIn(
+  uris: readonly vscode.Uri[],
+  changes: readonly vscode.Uri[],
+): Promise<void> {
+  const shown = await Promise.all(uris.map(showsManifest));
+  // The side of a deleted file can't be opened.
+  if (shown.includes(true) || changes.some(({ path }) => /\.ya?ml$/.test(path))) {
     throw new UserError({
       code: 'invalid',
       message: vscode.l10n.t("This tab doesn't show one of your files."),
@@ -138,14 +141,10 @@ async function ofTab(
 }
 
 async function mayBeManifest({ overlays }: TargetDeps, uri: vscode.Uri): Promise<boolean> {
+  if (await showsManifest(uri)) return true;
   // A kustomization can use files of any kind, as for its generators.
-  const isInput = async (): Promise<boolean> => {
-    const use = await overlays.useOf(uri);
-    return (
-      use.type === 'strayPatch' || (use.type === 'deployed' && use.all.some((one) => one.isKustomization))
-    );
-  };
-  return (await showsManifest(uri)) || isInput();
+  const use = await overlays.useOf(uri);
+  return use.type === 'strayPatch' || isBuilt(use);
 }
 
 /** Includes broken manifests, so that the user gets their error instead of the plan of another file. */
@@ -175,8 +174,9 @@ function chartError(message: string, uri: vscode.Uri, compares: boolean): UserEr
 }
 
 /** Returns whether a file is a template or has values, so that only Helm can make objects of it. */
-async function isForHelm({ choices }: TargetDeps, uri: vscode.Uri): Promise<boolean> {
+async function isForHelm({ choices, overlays }: TargetDeps, uri: vscode.Uri): Promise<boolean> {
   if (choices.chartsWith(uri).length === 0 && !(await findChartFolder(uri))) return false;
+  if (isBuilt(await overlays.useOf(uri))) return false;
   return !isApplicable(parse((await vscode.workspace.openTextDocument(uri)).getText()));
 }
 
@@ -188,15 +188,15 @@ async function ofFiles(
   { isIndirect, isExact = false }: Pick<Target, 'isIndirect'> & { readonly isExact?: boolean },
 ): Promise<Target> {
   const files = (await Promise.all(selection.map(filesIn))).flat();
+  const [first] = files;
+  if (files.length === 1 && first && (await isForHelm(deps, first.uri)))
+    throw chartError(vscode.l10n.t('This file is part of a Helm chart.'), first.uri, !changes);
   const where = await deps.worker.request(stateRequests.where);
   const deployments = await deps.overlays.choose(
     files.map(({ uri }) => uri),
     where.context,
     isExact ? selection[0] : undefined,
   );
-  const [first] = files;
-  if (files.length === 1 && first && !deployments[0]?.isKustomization && (await isForHelm(deps, first.uri)))
-    throw chartError(vscode.l10n.t('This file is part of a Helm chart.'), first.uri, !changes);
   const sources = files.map((file, i): Source => {
     const deployed = deployments[i];
     const forcedNamespace = deployed?.naming.namespace;
@@ -216,17 +216,7 @@ function commonNamespace(deployments: readonly (Deployed | undefined)[], assumed
   const namespaces = new Set<string>();
   for (const deployed of deployments) {
     const { namespace, defaultNamespace, prefix, suffix, isCertain = true } = deployed?.naming ?? {};
-    if (deployed && (prefix || suffix || !isCertain)) {
-      throw new UserError({
-        code: 'invalid',
-        message: vscode.l10n.t(
-          '{0} changes the names in {1}, or takes their namespace from a variable.',
-          deployed.tool ?? '',
-          overlayName(deployed.folder),
-        ),
-        remedy: vscode.l10n.t('Deploy them with {0}.', deployed.tool ?? ''),
-      });
-    }
+    if (deployed && (prefix || suffix || !isCertain)) throw applierError(deployed);
     namespaces.add(namespace ?? defaultNamespace ?? assumed);
   }
   if (namespaces.size <= 1) return [...namespaces][0] ?? assumed;

@@ -4,10 +4,12 @@ import { decodeText } from '../base/text.ts';
 import { ifFound } from '../host/files.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 import { layerIn } from '../manifests/workspace/repository/layer.ts';
-import { kustomizationNames } from '../manifests/yaml/kustomization.ts';
+import { isKustomization, kustomizationNames } from '../manifests/yaml/kustomization.ts';
 import { type Manifest, MAX_MANIFEST_MB, parse } from '../manifests/yaml/parse.ts';
 import { folderOfId } from './fileUse.ui.ts';
 import { MANIFEST_FILE } from './target.ui.ts';
+
+const UNREAD = parse('');
 
 /**
  * Adds what the index of the workspace can lack: a kustomization may be new, ignored by Git, or outside of
@@ -36,7 +38,8 @@ export class ModelFiles {
       if (unsaved.has(uri)) return known.get(uri);
       const manifest = await memo(this.#onDisk, uri, () => readManifest(file));
       if (!manifest) known.delete(uri);
-      else if (manifest.text !== known.get(uri)?.manifest.text) known.set(uri, { uri, manifest });
+      else if (manifest.text !== known.get(uri)?.manifest.text)
+        known.set(uri, { ...known.get(uri), uri, manifest });
       return known.get(uri);
     };
     const visited = new Set<string>();
@@ -70,6 +73,9 @@ export class ModelFiles {
         .filter((file) => !known.has(String(file)) && MANIFEST_FILE.test(file.path) && isNear(file))
         .map(read),
     );
+    // The path of an applier counts only if a file is known to be there.
+    for (const uri of files.map(String))
+      if (!known.has(uri) && !isKustomization(uri)) known.set(uri, { uri, manifest: UNREAD });
     return [...known.values()];
   }
 }

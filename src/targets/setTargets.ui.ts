@@ -13,7 +13,7 @@ import type { OverlaySet } from '../manifests/workspace/repository/sets.ts';
 import { renderRequests } from '../render/protocol.ts';
 import { type SetInManifest, stateRequests } from '../state/protocol.ts';
 import type { Deployed, FileUse } from './fileUse.ui.ts';
-import { overlayName } from './names.ui.ts';
+import { applierError, overlayName } from './names.ui.ts';
 import type { Overlays } from './overlays.ui.ts';
 
 interface Deps {
@@ -90,6 +90,7 @@ export class SetTargets extends DisposableStore {
     const { context } = await this.#deps.worker.request(stateRequests.where);
     const [deployed] = await this.#deps.overlays.choose([file], context);
     if (!deployed) return selection;
+    if (!deployed.naming.isCertain) throw applierError(deployed);
     const [written, { folder }] = [selection.manifest, deployed];
     const build = () =>
       withStatus(vscode.l10n.t('Building {0}…', overlayName(folder)), () => this.#request(folder));

@@ -219,10 +219,14 @@ journey(
     await lens('Select Overlay…').waitFor();
     await window.closeEditors();
 
-    // A live object isn't a manifest, so the command takes the one that is open.
+    // A live object isn't a manifest, and the command doesn't turn to the one that is open.
     await window.openFile('overlays/staging/patch.yaml');
     await window.menu('app', 'Show YAML');
     await untilPasses(async () => assert.match(await window.editorText(), /creationTimestamp/));
+    await window.palette('Delete Manifest Objects');
+    await window.toast("This tab doesn't show one of your files.");
+    await window.command('notifications.clearAll');
+    await window.openFile('overlays/staging/patch.yaml');
     await window.palette('Delete Manifest Objects');
     await page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('delete');

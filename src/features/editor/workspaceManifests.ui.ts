@@ -15,13 +15,16 @@ const excluded = '**/{node_modules,.git,vendor,dist}/**';
 
 const kustomizationPattern = `**/{${kustomizationNames.join()}}`;
 
-const SHAPES_MODEL = /apiVersion: ["']?(?:kustomize\.toolkit\.fluxcd\.io|argoproj\.io|builtin)/;
-
 /** The limit for indexed files, and again for those near each open file. Kustomizations don't count. */
 const mostFiles = 500;
 const largestFile = 256 * 1024;
 /** The number of files that are read at a time. */
 const BATCH_SIZE = 25;
+
+function isSkipped(uri: vscode.Uri): boolean {
+  const isForeign = /\/(node_modules|\.git|vendor|dist)\//.test(uri.path);
+  return isForeign || isExcluded(uri) || isSnapshot(vscode.workspace.asRelativePath(uri, false));
+}
 
 /** Returns whether a file or folder is in one of the folders of the setting `kubesets.lint.exclude`. */
 export function isExcluded(uri: vscode.Uri): boolean {
@@ -79,7 +82,9 @@ export class WorkspaceManifests extends DisposableStore {
     for (const key of inFolder) this.#files.delete(key);
     if (this.#files.delete(uri) || inFolder.length > 0) this.#changed.fire();
     // The folder may have been renamed.
-    if (inFolder.length > 0) void pendingWork.track(this.#readAll());
+    if (inFolder.length === 0) return;
+    this.#completing = undefined;
+    void pendingWork.track(this.#readAll());
   }
 
   /** Starts reading, and includes this file and those that it most likely refers to. */
@@ -113,8 +118,7 @@ export class WorkspaceManifests extends DisposableStore {
   completeModel(): Promise<void> {
     const read = async (): Promise<void> => {
       await this.ready();
-      if (!this.#isComplete)
-        await this.#readNew(await vscode.workspace.findFiles(pattern, excluded), SHAPES_MODEL);
+      if (!this.#isComplete) await this.#readNew(await vscode.workspace.findFiles(pattern, excluded), true);
     };
     return (this.#completing ??= pendingWork.track(read()));
   }
@@ -136,8 +140,16 @@ export class WorkspaceManifests extends DisposableStore {
       const isLargeData = content.length > largestFile && !/\bkind["']?:/.test(content);
       if (!content.includes(text) || isOtherJson || isLargeData) continue;
       if (content.length > MAX_MANIFEST_MB << 20) {
-        const message = vscode.l10n.t('{0} is larger than {1} MB.', uri.path, MAX_MANIFEST_MB);
-        throw new UserError({ code: 'invalid', message });
+        const message = vscode.l10n.t(
+          '{0} is larger than {1} MB.',
+          vscode.workspace.asRelativePath(uri),
+          MAX_MANIFEST_MB,
+        );
+        throw new UserError({
+          code: 'invalid',
+          message,
+          remedy: vscode.l10n.t('Change the name manually in all files.'),
+        });
       }
       const known = this.#lastFound.get(key);
       found.push(known?.manifest.text === content ? known : { uri: key, manifest: parse(content) });
@@ -156,29 +168,31 @@ export class WorkspaceManifests extends DisposableStore {
     await this.#readNew([...(await vscode.workspace.findFiles(kustomizationPattern, excluded)), ...found]);
   }
 
-  async #readNew(files: readonly vscode.Uri[], wanted?: RegExp): Promise<void> {
+  async #readNew(files: readonly vscode.Uri[], onlyModel = false): Promise<void> {
     const before = this.#files.size;
     for (let start = 0; start < files.length && !this.isDisposed; start += BATCH_SIZE) {
       const batch = files.slice(start, start + BATCH_SIZE).filter((uri) => !this.#files.has(uri.toString()));
-      await Promise.all(batch.map((uri) => this.#read(uri, wanted)));
+      await Promise.all(batch.map((uri) => this.#read(uri, onlyModel)));
     }
     if (this.#files.size > before) this.#changed.fire();
   }
 
-  /** With `wanted`, indexes the file only if its text matches. */
-  async #read(uri: vscode.Uri, wanted?: RegExp): Promise<void> {
-    if (/\/(node_modules|\.git|vendor|dist)\//.test(uri.path) || isExcluded(uri)) return;
-    if (isSnapshot(vscode.workspace.asRelativePath(uri, false))) return;
-    if (await (await this.#searching()).isIgnored(uri)) return;
+  /** With `onlyModel`, indexes the file only if it may shape the model of the repository. */
+  async #read(uri: vscode.Uri, onlyModel = false): Promise<void> {
+    if (isSkipped(uri)) return;
+    const search = await this.#searching();
+    if (await search.isIgnored(uri)) return;
     const key = uri.toString();
     try {
       const bytes = await vscode.workspace.fs.readFile(uri);
       const limit = isKustomization(key) ? MAX_MANIFEST_MB << 20 : largestFile;
       const text = bytes.length > limit ? undefined : decodeText(bytes);
-      const manifest = text === undefined || wanted?.test(text) === false ? undefined : parse(text);
+      const manifest =
+        text === undefined || (onlyModel && !search.mayShapeModel(text)) ? undefined : parse(text);
       const isRelevant =
         isKustomization(key) || manifest?.documents.some((document) => document.objects.length > 0);
-      if (manifest && isRelevant) this.#files.set(key, { uri: key, manifest });
+      if (manifest && isRelevant)
+        this.#files.set(key, { uri: key, manifest, checkout: await search.checkoutOf(uri, manifest.text) });
       else this.#files.delete(key);
     } catch (error) {
       if (!(error instanceof vscode.FileSystemError)) throw error;

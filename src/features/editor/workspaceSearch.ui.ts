@@ -1,15 +1,19 @@
 import * as vscode from 'vscode';
 import { memo } from '../../base/memo.ts';
 import { decodeText } from '../../base/text.ts';
-import { ifFound } from '../../host/files.ts';
+import { exists, ifFound } from '../../host/files.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { GitIgnore } from '../../manifests/workspace/gitIgnore.ts';
-import { modelOf } from '../../manifests/workspace/repository/model.ts';
+import { type Checkout, checkoutAt } from '../../manifests/workspace/repository/checkout.ts';
+import { mayShapeModel, modelOf } from '../../manifests/workspace/repository/model.ts';
 
 /** Selects the files of the workspace that are worth indexing. */
 export class WorkspaceSearch {
   /** By the URI of the workspace folder. */
   readonly #gitIgnores = new Map<string, GitIgnore>();
+  readonly mayShapeModel = mayShapeModel;
+  /** By the URI of a folder in them. */
+  readonly #checkouts = new Map<string, Promise<Checkout | undefined>>();
 
   /** Returns whether a `.gitignore` in the workspace matches a file. Each of them is read only once. */
   async isIgnored(file: vscode.Uri): Promise<boolean> {
@@ -19,6 +23,24 @@ export class WorkspaceSearch {
       ifFound(vscode.workspace.fs.readFile(vscode.Uri.joinPath(root, path)).then(decodeText));
     const gitIgnore = memo(this.#gitIgnores, root.toString(), () => new GitIgnore(read));
     return gitIgnore.ignores(vscode.workspace.asRelativePath(file, false));
+  }
+
+  /** Returns the checkout of a file that may belong to Flux or Argo CD. */
+  async checkoutOf(file: vscode.Uri, text: string): Promise<Checkout | undefined> {
+    const root = vscode.workspace.getWorkspaceFolder(file)?.uri;
+    if (!root || !mayShapeModel(text)) return undefined;
+    return (await this.#gitAround(file)) ?? checkoutAt(String(root));
+  }
+
+  #gitAround(file: vscode.Uri): Promise<Checkout | undefined> {
+    const folder = vscode.Uri.joinPath(file, '..');
+    if (folder.path === file.path) return Promise.resolve(undefined);
+    return memo(this.#checkouts, String(folder), async () => {
+      const git = vscode.Uri.joinPath(folder, '.git');
+      if (!(await exists(git))) return this.#gitAround(folder);
+      const config = vscode.workspace.fs.readFile(vscode.Uri.joinPath(git, 'config')).then(decodeText);
+      return checkoutAt(String(folder), await ifFound(config));
+    });
   }
 
   /** Returns the YAML files in a file's folder, followed by those that kustomizations apply with it. */

@@ -2,12 +2,7 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { memo } from '../../base/memo.ts';
-import {
-  type Applier,
-  APPLIER_GROUPS,
-  Appliers,
-  appliersIn,
-} from '../../manifests/workspace/repository/appliers.ts';
+import { type Applier, Appliers, GITOPS_GROUPS } from '../../manifests/workspace/repository/appliers.ts';
 import { kustomizationNames } from '../../manifests/yaml/kustomization.ts';
 import { at, mapAt, mapsAt, stringAt, type YamlNode } from '../../manifests/yaml/nodes.ts';
 import { ifReadable } from '../links.worker.ts';
@@ -38,11 +33,15 @@ export async function hasKustomization(folder: string): Promise<boolean> {
 
 async function indexAppliers(repository: Repository): Promise<Appliers> {
   const found = await Promise.all(
-    Object.entries(APPLIER_GROUPS).map(([kind, group]) => repository.objects(kind, group)),
+    Object.entries(GITOPS_GROUPS).map(([kind, group]) => repository.objects(kind, group)),
   );
   const files = new Set(found.flat().map(({ file }) => file));
   const uris = files.size > 0 ? (await repository.paths()).map((path) => pathToFileURL(path).href) : [];
-  return new Appliers([...files].flatMap(appliersIn), uris, pathToFileURL(repository.root).href);
+  const checkout = await repository.checkout();
+  return new Appliers(
+    [...files].map(({ uri, manifest }) => ({ uri, manifest, checkout })),
+    uris,
+  );
 }
 
 async function readChanges({ spec, object, file }: Applier, repository: Repository): Promise<ApplierChanges> {

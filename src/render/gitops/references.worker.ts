@@ -1,6 +1,7 @@
 import { dirname, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
+import { mayBeAt } from '../../manifests/workspace/repository/checkout.ts';
 import { type Located, mayShareNamespace } from '../../manifests/workspace/scope.ts';
 import { at, stringAt, toJs, type YamlNode } from '../../manifests/yaml/nodes.ts';
 import type { Unavailable } from '../helm/renderedChart.ts';
@@ -57,7 +58,7 @@ export async function localChart(
   { path, url, revision }: Readonly<Record<'path' | 'url' | 'revision', string>>,
   { file, repository }: LookupScope,
 ): Promise<string | Unavailable> {
-  const isHere = !PINNED.test(revision) && (await repository.mayBeAt(url));
+  const isHere = !PINNED.test(revision) && mayBeAt(await repository.checkout(), url);
   const found = isHere ? await repository.resolve(join(path, 'Chart.yaml'), file.uri) : undefined;
   return found === undefined
     ? { reason: l10n.t('the chart is in another Git repository or revision') }

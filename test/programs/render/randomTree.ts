@@ -87,7 +87,11 @@ export class RandomTree {
     });
     this.files[`${name}/kustomization.yaml`] = JSON.stringify({
       ...(gathered && { apiVersion: 'kustomize.config.k8s.io/v1alpha1', kind: 'Component' }),
-      ...{ resources, components, namespace, namePrefix, nameSuffix },
+      resources,
+      components,
+      namespace,
+      namePrefix,
+      nameSuffix,
       ...patches,
       transformers: this.#chance(0.15) ? [this.#plugin(name, sets)] : [],
     });

@@ -88,6 +88,21 @@ const table: Readonly<Record<string, Row>> = {
     front: 'dev/patch.yaml',
     target: /seems to be a patch/,
   },
+  'a patch that its component no longer lists': {
+    files: {
+      ...base,
+      'part/kustomization.yaml': 'kind: Component',
+      'part/patch.yaml': set('web'),
+      'dev/kustomization.yaml': 'resources: [../base]\ncomponents: [../part]',
+    },
+    front: 'part/patch.yaml',
+    target: /seems to be a patch/,
+  },
+  'a namesake in another namespace below a kustomization': {
+    files: { ...base, 'base/examples/web.yaml': set('web, namespace: test') },
+    front: 'base/examples/web.yaml',
+    target: 'file base/examples/web.yaml → prod/sidebar',
+  },
   'a Job beside a kustomization': {
     files: { ...both, 'dev/job.yaml': object('batch/v1', 'Job', 'once') },
     front: 'dev/job.yaml',
@@ -177,6 +192,12 @@ const table: Readonly<Record<string, Row>> = {
   "a file in an Application's folder": {
     files: { 'audit/a.yaml': set('a'), 'app.yaml': argo('audit', 'audit') },
     front: 'audit/a.yaml',
+    target: 'file audit/a.yaml → prod/audit',
+  },
+  'such a file that the index lacks': {
+    files: { 'audit/a.yaml': set('a'), 'app.yaml': argo('audit', 'audit') },
+    front: 'audit/a.yaml',
+    ignored: /audit/,
     target: 'file audit/a.yaml → prod/audit',
   },
   'a kustomization that Flux moves': {

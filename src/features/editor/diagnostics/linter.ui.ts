@@ -258,7 +258,8 @@ export class Linter extends DisposableStore {
       if (except !== '' && isSnapshot(vscode.workspace.asRelativePath(document.uri, false))) continue;
       const uri = document.uri.toString();
       const manifest = this.#deps.documents.get(document);
-      if (manifest && document.uri.scheme !== editScheme) scope.set(uri, { uri, manifest });
+      if (manifest && document.uri.scheme !== editScheme)
+        scope.set(uri, { ...scope.get(uri), uri, manifest });
     }
     scope.delete(except);
     return [...scope.values()];

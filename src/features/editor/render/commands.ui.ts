@@ -6,11 +6,12 @@ import { notify, withProgress, withStatus } from '../../../host/notify.ts';
 import { pick, pickSome } from '../../../host/quickInput.ts';
 import { saveFirst } from '../../../host/saveFirst.ts';
 import { requireTrust } from '../../../host/trust.ts';
-import { isValuesFile } from '../../../targets/chartFiles.ui.ts';
+import { findChartFolder, isValuesFile } from '../../../targets/chartFiles.ui.ts';
+import { isBuilt } from '../../../targets/names.ui.ts';
 import { outputUri } from '../../../targets/outputUri.ui.ts';
 import type { Overlays } from '../../../targets/overlays.ui.ts';
 import type { RenderingsLoader } from './register.ui.ts';
-import { isSameRelease, type Rendering, usesFile } from './rendering.ui.ts';
+import { isInputOf, isSameRelease, type Rendering } from './rendering.ui.ts';
 
 interface Deps {
   readonly renderings: RenderingsLoader;
@@ -41,10 +42,13 @@ export async function showRenderedChart(deps: Deps, file?: unknown): Promise<voi
 }
 
 /** Returns the document with the output of the overlay on which the file's commands act, if there is one. */
-async function overlayOutput({ overlays }: Deps, file: unknown): Promise<vscode.Uri | undefined> {
+async function overlayOutput({ overlays, choices }: Deps, file: unknown): Promise<vscode.Uri | undefined> {
   const source = sourceOf(file);
-  const use = source && vscode.workspace.isTrusted ? await overlays.useOf(source) : undefined;
-  if (!source || use?.type !== 'deployed' || !use.all.some((one) => one.isKustomization)) return undefined;
+  if (!source || !vscode.workspace.isTrusted) return undefined;
+  // A generator can also read the values of a chart.
+  const hasChart =
+    choices.remoteChart(source) ?? choices.chartsWith(source)[0] ?? (await findChartFolder(source));
+  if (hasChart || !isBuilt(await overlays.useOf(source))) return undefined;
   const [deployed] = await overlays.choose([source], overlays.context);
   return deployed && outputUri({ type: 'kustomization', uri: deployed.folder, values: [] });
 }
@@ -108,7 +112,7 @@ export async function selectRelease(deps: Deps, file?: unknown): Promise<void> {
 export async function checkUpgrade(deps: Deps, file?: unknown): Promise<void> {
   const rendering = await selectedChart(deps, file);
   const unsaved = vscode.workspace.textDocuments.filter(
-    ({ uri, isDirty }) => isDirty && usesFile(rendering, uri),
+    ({ uri, isDirty }) => isDirty && uri.scheme === 'file' && isInputOf(rendering, uri),
   );
   if (unsaved.length > 0)
     await saveFirst(vscode.l10n.t('Save your changes to check the upgrade?'), 'Helm', unsaved);

@@ -317,11 +317,17 @@ function chosenRelease(
   return more.length === 0 ? only : undefined;
 }
 
-/** The sources are unknown at first and after an error. Hidden folders belong to tools such as Git. */
-export function usesFile({ input: { uri, values }, output, error }: Rendering, file: vscode.Uri): boolean {
+/** The sources are unknown at first and after an error, so any YAML file may be one. */
+export function usesFile(rendering: Rendering, file: vscode.Uri): boolean {
+  const { input, output } = rendering;
+  const isOutside = !file.path.startsWith(`${input.uri.path}/`);
+  return isInputOf(rendering, file) || (!output && isOutside && /\.ya?ml$/.test(file.path));
+}
+
+/** Hidden folders belong to tools such as Git. */
+export function isInputOf({ input: { uri, values }, output }: Rendering, file: vscode.Uri): boolean {
   if (file.path.startsWith(`${uri.path}/`))
     return !/\/(?:\.[^/]*|node_modules)\//.test(file.path.slice(uri.path.length));
-  if (error || !output) return /\.ya?ml$/.test(file.path);
-  const sources = output.sources.map((source) => vscode.Uri.parse(source));
+  const sources = output?.sources.map((source) => vscode.Uri.parse(source)) ?? [];
   return [uri, ...values, ...sources].some((source) => source.fsPath === file.fsPath);
 }

@@ -1,10 +1,10 @@
-import { keyOf } from '../../workspace/repository/uris.ts';
 import { memo } from '../../../base/memo.ts';
 import { parsePodName } from '../../../domain/names.ts';
 import { withoutAddedLabels } from '../../../domain/podLabels.ts';
 import { Collector } from '../../workspace/mentions/collector.ts';
 import { collectLintedHosts } from '../../workspace/mentions/hosts.ts';
 import type { Mention } from '../../workspace/occurrence.ts';
+import { keyOf } from '../../workspace/repository/uris.ts';
 import type { KeysOf, Located, LocatedSet, LocatedWorkload, Scope } from '../../workspace/scope.ts';
 import { hasAll, labelsIn, type Workload, workloadOf } from '../../workspace/workloads.ts';
 import { type JsonValue, mapAt, stringAt, toJs } from '../../yaml/nodes.ts';

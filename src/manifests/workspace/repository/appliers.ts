@@ -1,8 +1,10 @@
+import ignore, { type Ignore } from 'ignore';
 import { addTo } from '../../../base/multiMap.ts';
 import { isKustomization, uriOfPath } from '../../yaml/kustomization.ts';
 import { at, mapsAt, scalarAt, stringAt, type YamlNode } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 import type { ManifestFile } from '../file.ts';
+import { mayBeAt } from './checkout.ts';
 import { objectsIn } from './layer.ts';
 import { type Naming, UNCHANGED } from './naming.ts';
 import { folderOf, foldersAbove, keyOf } from './uris.ts';
@@ -16,32 +18,51 @@ export interface Applier {
   readonly spec: YamlNode | undefined;
   readonly naming: Naming;
   readonly path: string;
-  /** True if a folder without a kustomization is deployed with its subfolders. */
-  readonly isRecursive: boolean;
+  /** The URLs that its Git repository may have, as far as is known. */
+  readonly urls: readonly string[];
+  /** Tests whether a file is deployed, given by its path below a folder without a kustomization. */
+  selects(inner: string): boolean;
 }
 
-/** Only a file that has one of these texts can have an applier. */
-export const APPLIER_GROUPS = {
+/** The API groups of the kinds that tell which folders are deployed. */
+export const GITOPS_GROUPS = {
   Kustomization: 'kustomize.toolkit.fluxcd.io',
+  GitRepository: 'source.toolkit.fluxcd.io',
   Application: 'argoproj.io',
 } as const;
 
-export function appliersIn(file: ManifestFile): readonly Applier[] {
-  return (file.manifest.templated ? [] : objectsIn(file.manifest)).flatMap((object) => {
-    const isA = (kind: keyof typeof APPLIER_GROUPS): boolean =>
-      object.kind === kind && object.apiVersion.startsWith(`${APPLIER_GROUPS[kind]}/`);
-    if (isA('Kustomization')) return ofFlux(object, file);
-    return isA('Application') ? ofArgo(object, file) : [];
+export function gitOpsObjectsIn({ manifest }: ManifestFile): readonly KubeObject[] {
+  const groups: Partial<Record<string, string>> = GITOPS_GROUPS;
+  return (manifest.templated ? [] : objectsIn(manifest)).filter(({ apiVersion, kind }) =>
+    apiVersion.startsWith(`${groups[kind]}/`),
+  );
+}
+
+function appliersIn(files: readonly ManifestFile[]): readonly Applier[] {
+  const all = files.flatMap((file) => gitOpsObjectsIn(file).map((object) => ({ object, file })));
+  const urls = new Map<string | undefined, string[]>();
+  for (const { object } of all)
+    if (object.kind === 'GitRepository') addTo(urls, object.name, stringAt(object.node, 'spec', 'url') ?? '');
+  return all.flatMap(({ object, file }) => {
+    if (object.kind === 'Kustomization') return ofFlux(object, file, urls);
+    return object.kind === 'Application' ? ofArgo(object, file) : [];
   });
 }
 
-function ofFlux(object: KubeObject, file: ManifestFile): readonly Applier[] {
+/** @param gitUrls by the name of the GitRepository */
+function ofFlux(
+  object: KubeObject,
+  file: ManifestFile,
+  gitUrls: ReadonlyMap<string | undefined, readonly string[]>,
+): readonly Applier[] {
   const spec = at(object.node, 'spec');
-  const path = stringAt(spec, 'path');
-  // The paths of a generated artifact aren't those of the repository.
-  if (!path || stringAt(spec, 'sourceRef', 'kind') === 'ExternalArtifact') return [];
+  const [path, source = 'GitRepository'] = [stringAt(spec, 'path'), stringAt(spec, 'sourceRef', 'kind')];
+  const isGit = source === 'GitRepository';
+  // The root of an artifact isn't that of the repository. A generated one has other paths, too.
+  if (!path || source === 'ExternalArtifact' || (!isGit && isRoot(path))) return [];
   const naming = namingOf(spec, stringAt(spec, 'targetNamespace'));
-  return [{ tool: 'Flux', object, file, spec, naming, path, isRecursive: true }];
+  const urls = (isGit && gitUrls.get(stringAt(spec, 'sourceRef', 'name'))) || [];
+  return [{ tool: 'Flux', object, file, spec, naming, path, urls, selects: () => true }];
 }
 
 function ofArgo(object: KubeObject, file: ManifestFile): readonly Applier[] {
@@ -54,8 +75,27 @@ function ofArgo(object: KubeObject, file: ManifestFile): readonly Applier[] {
       stringAt(object.node, 'spec', 'destination', 'namespace'),
     );
     const isRecursive = scalarAt(source, 'directory', 'recurse')?.value === true;
-    return path ? { tool: 'Argo CD', object, file, spec, naming, path, isRecursive } : [];
+    const [include, exclude] = ['include', 'exclude'].map((key) =>
+      globOf(stringAt(source, 'directory', key)),
+    );
+    const selects = (inner: string): boolean =>
+      (isRecursive || !inner.includes('/')) && include?.ignores(inner) !== false && !exclude?.ignores(inner);
+    const urls = [stringAt(source, 'repoURL') ?? ''];
+    return path ? { tool: 'Argo CD', object, file, spec, naming, path, urls, selects } : [];
   });
+}
+
+/** Reads a pattern such as `{*.yaml,env/*}`. A star at its start also matches folders. */
+function globOf(pattern: string | undefined): Ignore | undefined {
+  if (!pattern) return undefined;
+  const [before = '', choices = '', after = ''] = pattern.split(/[{}]/);
+  const globs = choices.split(',').map((choice) => before + choice + after);
+  const options = { ignoreCase: false, allowRelativePaths: true };
+  return ignore(options).add(globs.map((glob) => (glob.startsWith('*') ? `**/${glob}` : `/${glob}`)));
+}
+
+function isRoot(path: string): boolean {
+  return !/[^./]/.test(path);
 }
 
 function namingOf(spec: YamlNode | undefined, namespace?: string, defaultNamespace?: string): Naming {
@@ -78,20 +118,22 @@ export class Appliers {
   readonly #byFolder = new Map<string, Applier[]>();
   readonly #withKustomization: ReadonlySet<string>;
 
-  /**
-   * @param uris the files that are known to exist
-   * @param root the folder of the repository. Without it, the path `.` stands for nothing
-   */
-  constructor(appliers: readonly Applier[], uris: readonly string[], root?: string) {
+  /** @param uris the files that are known to exist */
+  constructor(files: readonly ManifestFile[], uris: readonly string[]) {
+    const appliers = appliersIn(files);
     const known = appliers.length === 0 ? [] : uris.map(keyOf);
     this.#withKustomization = new Set(known.filter(isKustomization).map(folderOf));
     const folders = new Set(
       [...new Set(known.map(folderOf))].flatMap((folder) => [folder, ...foldersAbove(folder)]),
     );
     for (const applier of appliers) {
-      const folder = candidatesFor(applier, root).findLast((one) => folders.has(one));
+      const folder = candidatesFor(applier).findLast((one) => folders.has(one));
       if (folder !== undefined) addTo(this.#byFolder, folder, applier);
     }
+  }
+
+  names(folder: string): boolean {
+    return this.#byFolder.has(keyOf(folder));
   }
 
   /** Returns the appliers of a kustomization, or of a manifest that no kustomization lists. */
@@ -101,7 +143,9 @@ export class Appliers {
       const key = keyOf(folder);
       // A folder with a kustomization is deployed only through that.
       if (this.#withKustomization.has(key) && !(depth === 0 && isKustomization(uri))) return undefined;
-      const appliers = this.#byFolder.get(key)?.filter(({ isRecursive }) => depth === 0 || isRecursive) ?? [];
+      const inner = keyOf(uri).slice(key.length + 1);
+      const isBuilt = this.#withKustomization.has(key);
+      const appliers = this.#byFolder.get(key)?.filter((one) => isBuilt || one.selects(inner)) ?? [];
       if (appliers.length > 0) return { folder, appliers };
     }
     return undefined;
@@ -112,10 +156,11 @@ export class Appliers {
  * A path starts at the root of a Git repository. That can be any folder around the applier, because people
  * copy whole repositories into others. Returns the innermost first.
  */
-function candidatesFor({ file, path }: Applier, root: string | undefined): readonly string[] {
-  if (root === undefined && !/[^./]/.test(path)) return [];
-  return foldersAbove(file.uri)
-    .filter((folder) => folder.length >= (root?.length ?? 0))
+function candidatesFor({ file: { uri, checkout }, path, urls }: Applier): readonly string[] {
+  const isElsewhere = checkout && urls.length > 0 && !urls.some((url) => mayBeAt(checkout, url));
+  if (isElsewhere || (!checkout && isRoot(path))) return [];
+  return foldersAbove(uri)
+    .filter((folder) => keyOf(folder).length >= keyOf(checkout?.root ?? '').length)
     .flatMap((folder) => uriOfPath(`./${path}/`.replace(/\/+/g, '/'), `${folder}/`) ?? [])
-    .map((uri) => keyOf(folderOf(uri)));
+    .map((found) => keyOf(folderOf(found)));
 }

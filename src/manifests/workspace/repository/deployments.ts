@@ -40,8 +40,12 @@ export function deploymentsAt({ appliers }: Structure, uri: string, layer?: Laye
 
 /** Both tools write their prefix and suffix into the kustomization, over those that it has. */
 function namingOver(layer: Layer | undefined, { naming }: Applier): Naming {
-  const { prefix, suffix } = layer?.naming ?? UNCHANGED;
-  return (prefix && naming.prefix) || (suffix && naming.suffix) ? { ...naming, isCertain: false } : naming;
+  const { prefix, suffix, namespace } = layer?.naming ?? UNCHANGED;
+  return {
+    ...naming,
+    defaultNamespace: namespace === undefined ? naming.defaultNamespace : undefined,
+    isCertain: naming.isCertain && !(prefix && naming.prefix) && !(suffix && naming.suffix),
+  };
 }
 
 /** Returns whether an applier deploys a kustomization. Flux reaches a base only through its users. */
@@ -110,7 +114,7 @@ function replacersOf(structure: Structure, base: Layer): (above: Layer) => boole
     const isOneOfSeveralApps =
       base.naming.namespace !== undefined &&
       above.naming.namespace === undefined &&
-      graph.basesOf(above).filter(isBuildable).length > 1;
+      graph.basesOf(above).values().filter(isBuildable).drop(1).some(Boolean);
     return isOverlay(graph, above) && !isOneOfSeveralApps;
   };
 }

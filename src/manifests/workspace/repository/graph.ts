@@ -44,7 +44,7 @@ export class Graph {
   #maxArrivals = 1000;
 
   constructor(layers: readonly Layer[]) {
-    this.unreadable = layers.filter(({ isReadable }) => !isReadable);
+    this.unreadable = layers.filter(({ mayHideBases }) => mayHideBases);
     for (const layer of layers) {
       this.#byUri.set(keyOf(layer.uri), layer);
       if (isKustomization(layer.uri)) this.#byUri.set(keyOf(folderOf(layer.uri)), layer);

@@ -28,6 +28,8 @@ export interface Layer extends Pass {
   readonly uri: string;
   readonly node: YamlNode | undefined;
   readonly isReadable: boolean;
+  /** True if it can't be read, and its text doesn't rule out that it has bases. */
+  readonly mayHideBases: boolean;
   /** Files, and the folders of bases. */
   readonly resources: readonly string[];
   readonly components: readonly string[];
@@ -43,7 +45,7 @@ export function layerIn(file: ManifestFile): Layer | null {
   return memo(layers, file.manifest, () => {
     const object = objectsIn(file.manifest).find(
       ({ apiVersion, kind }) =>
-        ['Kustomization', 'Component'].includes(kind) && !apiVersion.includes('fluxcd.io'),
+        ['Kustomization', 'Component'].includes(kind) && /^$|^kustomize\.config\./.test(apiVersion),
     );
     return object || isKustomization(file.uri)
       ? readLayer(file, object?.node ?? file.manifest.documents[0]?.root)
@@ -66,6 +68,7 @@ function readLayer({ uri, manifest }: ManifestFile, node: YamlNode | undefined):
     uri,
     node,
     isReadable,
+    mayHideBases: !isReadable && /resources|bases|components|^\s*$/.test(manifest.text),
     resources: files('resources', 'bases', 'crds'),
     components: files('components'),
     inputs: [

@@ -2,7 +2,7 @@ import { memo } from '../../../base/memo.ts';
 import { mapsAt, stringAt } from '../../yaml/nodes.ts';
 import type { Manifest } from '../../yaml/parse.ts';
 import type { ManifestFile } from '../file.ts';
-import { Appliers, appliersIn } from './appliers.ts';
+import { Appliers, GITOPS_GROUPS, gitOpsObjectsIn } from './appliers.ts';
 import { type Deployment, deploymentsAt, isApplied, overlaysOf, type Structure } from './deployments.ts';
 import { Graph, type Listing } from './graph.ts';
 import {
@@ -42,7 +42,7 @@ export class RepositoryModel implements Structure {
     const manifests = new Map(files.map(({ uri, manifest }) => [keyOf(uri), manifest]));
     const layers = files.flatMap((file) => layerIn(file) ?? []);
     this.graph = new Graph(layers.map((layer) => withPlugins(layer, (uri) => manifests.get(keyOf(uri)))));
-    this.appliers = new Appliers(files.flatMap(appliersIn), uris);
+    this.appliers = new Appliers(files, uris);
     for (const { node } of layers)
       for (const key of ['configMapGenerator', 'secretGenerator'])
         for (const { map } of mapsAt(node, key)) this.generated.add(`${key}/${stringAt(map, 'name')}`);
@@ -69,7 +69,14 @@ export class RepositoryModel implements Structure {
     const users = this.#usersOf(uri);
     if (users.length === 0) return [keyOf(folderOf(uri)), ...(this.appliers.of(uri)?.appliers ?? [])];
     const applied = users.filter((layer) => isApplied(this, layer));
-    return [...users, ...applied.flatMap((layer) => this.appliers.of(layer.uri)?.appliers ?? [])];
+    // A kustomization that merely collects others may span several clusters.
+    const isBundle = (layer: Layer): boolean =>
+      !changesNothing(layer) || this.graph.basesOf(layer).length < 2;
+    return [
+      ...users.filter(isBundle),
+      ...this.#listersOf(uri),
+      ...applied.flatMap((layer) => this.appliers.of(layer.uri)?.appliers ?? []),
+    ];
   }
 
   listsAsPatch(uri: string): boolean {
@@ -165,22 +172,30 @@ export class RepositoryModel implements Structure {
   }
 }
 
+/** Accepts each file that shapes the model, except kustomizations, without parsing it. */
+export function mayShapeModel(text: string): boolean {
+  return (
+    /apiVersion: ["']?builtin/.test(text) ||
+    Object.values(GITOPS_GROUPS).some((group) => text.includes(`${group}/v`))
+  );
+}
+
 const parts = new WeakMap<Manifest, 'applier' | 'other' | 'none'>();
 
 function partOf(file: ManifestFile): 'applier' | 'other' | 'none' {
   return memo(parts, file.manifest, () => {
-    if (appliersIn(file).length > 0) return 'applier';
+    if (gitOpsObjectsIn(file).length > 0) return 'applier';
     return layerIn(file) || objectsIn(file.manifest).some(isPlugin) ? 'other' : 'none';
   });
 }
 
 /** Returns whether a file has a kustomization, a plugin's configuration or an applier. */
-export function shapesModel(file: ManifestFile): boolean {
+function shapesModel(file: ManifestFile): boolean {
   return partOf(file) !== 'none';
 }
 
 let last:
-  | { readonly sources: ReadonlyMap<string, Manifest | undefined>; readonly model: RepositoryModel }
+  | { readonly sources: ReadonlyMap<string, ManifestFile | undefined>; readonly model: RepositoryModel }
   | undefined;
 
 /** Reuses the last model, because most edits change no file that shapes it. */
@@ -188,11 +203,16 @@ export function modelOf(files: readonly ManifestFile[]): RepositoryModel {
   const shaping = files.filter(shapesModel);
   // The paths of appliers depend on which folders exist.
   const counted = shaping.some((file) => partOf(file) === 'applier') ? files : shaping;
-  const sourceOf = (file: ManifestFile): Manifest | undefined =>
-    shapesModel(file) ? file.manifest : undefined;
+  const sourceOf = (file: ManifestFile): ManifestFile | undefined => (shapesModel(file) ? file : undefined);
   const known = last;
-  const isKnown = (file: ManifestFile): boolean =>
-    known?.sources.has(file.uri) === true && known.sources.get(file.uri) === sourceOf(file);
+  const isKnown = (file: ManifestFile): boolean => {
+    const [before, now] = [known?.sources.get(file.uri), sourceOf(file)];
+    return (
+      known?.sources.has(file.uri) === true &&
+      before?.manifest === now?.manifest &&
+      before?.checkout === now?.checkout
+    );
+  };
   if (known?.sources.size === counted.length && counted.every(isKnown)) return known.model;
   const model = new RepositoryModel(
     shaping,

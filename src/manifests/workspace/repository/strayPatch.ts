@@ -1,7 +1,7 @@
 import { seqAt } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 import type { ManifestFile } from '../file.ts';
-import { objectsIn } from './layer.ts';
+import { isBuildable, objectsIn } from './layer.ts';
 import { modelOf } from './model.ts';
 import { folderOf, foldersAbove, keyOf } from './uris.ts';
 
@@ -17,17 +17,26 @@ export function isStrayPatch(uri: string, files: readonly ManifestFile[]): boole
   const manifests = new Map(files.map((file) => [keyOf(file.uri), file.manifest]));
   const own = manifests.get(keyOf(uri));
   if (!layer || !own || graph.listingsOf(uri).length > 0) return false;
-  const resources = model.resourcesOf(layer).map((resource) => manifests.get(keyOf(resource)));
+  // A component patches the objects of its users.
+  const layers = graph.below(isBuildable(layer) ? [layer] : graph.above([layer]));
+  const resources = layers.flatMap((one) => graph.filesOf(one)).map((file) => manifests.get(keyOf(file)));
   const hasUnseenObjects =
     resources.includes(undefined) ||
-    graph.below([layer]).some(({ node, isReadable }) => !isReadable || seqAt(node, 'helmCharts'));
+    layers.some(({ node, isReadable }) => !isReadable || seqAt(node, 'helmCharts'));
   const idOf = ({ kind, name }: KubeObject): string => `${kind}/${name}`;
-  const applied = new Set(resources.flatMap((manifest) => (manifest ? objectsIn(manifest).map(idOf) : [])));
+  const applied = Map.groupBy(
+    resources.flatMap((manifest) => (manifest ? objectsIn(manifest) : [])),
+    idOf,
+  );
   const isGenerated = ({ kind, name }: KubeObject): boolean =>
     model.generated.has(`${kind === 'Secret' ? 'secret' : 'configMap'}Generator/${name}`) &&
     ['Secret', 'ConfigMap'].includes(kind);
   const isBeside = graph.layerAt(folderOf(uri)) === layer;
-  return objectsIn(own).some(
-    (object) => applied.has(idOf(object)) || (isBeside && (hasUnseenObjects || isGenerated(object))),
-  );
+  const moved = new Set([undefined, ...layers.map(({ naming }) => naming.namespace)]);
+  return objectsIn(own).some((object) => {
+    const namesakes = applied.get(idOf(object)) ?? [];
+    return isBeside
+      ? namesakes.length > 0 || hasUnseenObjects || isGenerated(object)
+      : namesakes.some(({ namespace }) => namespace === object.namespace || moved.has(object.namespace));
+  });
 }

@@ -1,6 +1,6 @@
 /** Returns one spelling of a URI. VS Code escapes more characters than `URL` does, such as `+` and `@`. */
 export function keyOf(uri: string): string {
-  return uri.includes('%') ? uri.replace(/%[2-7][\dA-F]/gi, decodeURIComponent) : uri;
+  return uri.includes('%') ? uri.replace(/%(?!23|25|3F)[2-7][\dA-F]/gi, decodeURIComponent) : uri;
 }
 
 /** The result has no slash at its end. */

@@ -248,7 +248,7 @@ describe('renaming under namePrefix and nameSuffix', () => {
     check({
       ...base,
       ...prod,
-      'kustomization.yaml': kustomization('', 'prod, test, crm/a.yaml'),
+      'kustomization.yaml': kustomization('', 'prod, test, crm/a.yaml', 'commonAnnotations: {a: b}'),
       'test/kustomization.yaml': kustomization('test', '../base'),
       'crm/a.yaml': client('«db».test.svc,‹db›.prod.svc'),
     }));
@@ -272,6 +272,13 @@ describe('renaming in several deployments', () => {
 
   it('only offers a use that may go to another cluster', () =>
     check({ ...clusters, 'live/b.yaml': client('‹db›:5432') }));
+
+  it('only offers it below a kustomization that collects the clusters', () =>
+    check({
+      ...clusters,
+      'kustomization.yaml': kustomization('', 'dev, live'),
+      'live/b.yaml': client('‹db›:5432'),
+    }));
 
   it('changes a use in another folder that Flux deploys with the definition', () =>
     check({

@@ -3,9 +3,10 @@ import type { ManifestFile } from '../manifests/workspace/file.ts';
 import type { Deployment } from '../manifests/workspace/repository/deployments.ts';
 import { modelOf } from '../manifests/workspace/repository/model.ts';
 import { isStrayPatch } from '../manifests/workspace/repository/strayPatch.ts';
+import { folderOf } from '../manifests/workspace/repository/uris.ts';
 
 /** A deployment, as commands and CodeLenses need it. */
-export interface Deployed extends Pick<Deployment, 'isKustomization' | 'naming' | 'tool'> {
+export interface Deployed extends Pick<Deployment, 'isKustomization' | 'naming' | 'tool' | 'brokenFile'> {
   /** The URI of the folder. Its fragment tells apart what Flux or Argo CD make of it. This ID is stored. */
   readonly id: string;
   readonly folder: vscode.Uri;
@@ -39,7 +40,7 @@ export function findUse(
   const all = model
     .deploymentsOf(uri)
     .filter(({ tool }) => needsBuild || tool !== undefined)
-    .map(({ folder: written, isKustomization, naming, tool }): Deployed => {
+    .map(({ folder: written, isKustomization, naming, tool, brokenFile }): Deployed => {
       const folder = vscode.Uri.parse(written);
       const { prefix, namespace, defaultNamespace, suffix } = naming;
       const mark = [namespace ?? defaultNamespace, prefix, suffix].filter(Boolean).join('_');
@@ -50,24 +51,39 @@ export function findUse(
         isKustomization: isKustomization && needsBuild,
         naming,
         tool,
+        brokenFile,
         inputs: () => model.inputsOf(written),
       };
     })
     .sort((a, b) => (a.id < b.id ? -1 : 1));
   if (all.length === 0) return { type: needsBuild && isStrayPatch(uri, files) ? 'strayPatch' : 'plain' };
+  const exists = (folder: string): boolean =>
+    model.graph.layerAt(folder) !== undefined || model.appliers.names(folder);
+  return { type: 'deployed', all, chosen: chosenAmong(all, uri, remembered, exists) };
+}
+
+/** Nothing takes the place of a choice that has disappeared, as on another branch, or no longer fits. */
+function chosenAmong(
+  all: readonly Deployed[],
+  file: string,
+  remembered: readonly string[],
+  exists: (folder: string) => boolean,
+): Deployed | undefined {
   const byFolder = Map.groupBy(all, ({ folder }) => String(folder));
+  const parents = new Set(byFolder.keys().map(folderOf));
   const only = all.length === 1 ? all[0] : undefined;
-  const isShared = !only || !uri.startsWith(`${String(only.folder)}/`);
+  if (only && file.startsWith(`${String(only.folder)}/`)) return only;
+  let hasRival = false;
   for (const id of remembered) {
     const folder = folderOfId(id);
-    const there = byFolder.get(folder) ?? [];
-    const chosen = there.find((one) => one.id === id || (id === folder && there.length === 1));
-    // Nothing takes the place of a choice that has disappeared, as on another branch.
-    const isGone =
-      there.length > 0 || (isShared && !model.graph.layerAt(folder) && !model.appliers.names(folder));
-    if (chosen || isGone) return { type: 'deployed', all, chosen };
+    const there = byFolder.get(folder);
+    if (there) return there.find((one) => one.id === id || (there.length === 1 && id === folder));
+    // The choices of a context also include those for other apps.
+    if (!parents.has(folderOf(folder))) continue;
+    if (!exists(folder)) return undefined;
+    hasRival = true;
   }
-  return { type: 'deployed', all, chosen: only };
+  return hasRival ? undefined : only;
 }
 
 export function folderOfId(id: string): string {

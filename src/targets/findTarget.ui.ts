@@ -16,7 +16,7 @@ import type { Deployed } from './fileUse.ui.ts';
 import { applierError, isBuilt, overlayName } from './names.ui.ts';
 import { parseOutputUri } from './outputUri.ui.ts';
 import type { Overlays } from './overlays.ui.ts';
-import { changesInFront, isUserFile, urisInFront, workingFileOf } from './tabs.ui.ts';
+import { changesInFront, isUserFile, showsListOfChanges, urisInFront, workingFileOf } from './tabs.ui.ts';
 import { type FileSource, MANIFEST_FILE, type Source, type Target } from './target.ui.ts';
 
 export interface TargetDeps {
@@ -55,10 +55,9 @@ export async function findTarget(
     const target = await ofTab(deps, uri, command);
     if (target) return target;
   }
-  const changes = changesInFront();
   const withCursor = await workingFiles(deps, inFront.slice(-1));
-  const shown = withCursor.length > 0 ? withCursor : await workingFiles(deps, changes);
-  if (shown.length === 0) await assertNoManifestIn(inFront, changes);
+  const shown = withCursor.length > 0 ? withCursor : await workingFiles(deps, changesInFront());
+  if (shown.length === 0) await assertNoManifestIn(inFront);
   const file = await (shown.length > 0
     ? chooseAmong(command.title, shown)
     : chooseManifest(command.title, deps.choices.lastScaffold));
@@ -79,13 +78,9 @@ async function workingFiles(
 }
 
 /** With a manifest in front, the user would take the plan of another file for its plan. @throws UserError */
-async function assertNoManifestIn(
-  uris: readonly vscode.Uri[],
-  changes: readonly vscode.Uri[],
-): Promise<void> {
-  const shown = await Promise.all(uris.map(showsManifest));
-  // The side of a deleted file can't be opened.
-  if (shown.includes(true) || changes.some(({ path }) => /\.ya?ml$/.test(path))) {
+async function assertNoManifestIn(uris: readonly vscode.Uri[]): Promise<void> {
+  // VS Code doesn't tell which files a list of changes adds or deletes.
+  if (showsListOfChanges() || (await Promise.all(uris.map(showsManifest))).includes(true)) {
     throw new UserError({
       code: 'invalid',
       message: vscode.l10n.t("This tab doesn't show one of your files."),

@@ -21,7 +21,19 @@ export function isBuilt(use: FileUse): boolean {
 }
 
 /** Explains why only Flux or Argo CD can tell the names of a folder's objects. */
-export function applierError({ folder, naming, tool = 'Flux' }: Deployed): UserError {
+export function applierError({ folder, naming, tool = 'Flux', brokenFile }: Deployed): UserError {
+  if (brokenFile !== undefined) {
+    const path = vscode.workspace.asRelativePath(vscode.Uri.parse(brokenFile));
+    return new UserError({
+      code: 'invalid',
+      message: vscode.l10n.t(
+        'The namespace of {0} is unknown, because {1} is invalid YAML.',
+        overlayName(folder),
+        path,
+      ),
+      remedy: vscode.l10n.t('Correct it, and try again.'),
+    });
+  }
   return new UserError({
     code: 'invalid',
     message:

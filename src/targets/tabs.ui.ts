@@ -40,6 +40,10 @@ export function changesInFront(): readonly vscode.Uri[] {
   return diffsIn(vscode.window.tabGroups.activeTabGroup.activeTab?.input).map(({ modified }) => modified);
 }
 
+export function showsListOfChanges(): boolean {
+  return 'textDiffs' in Object(vscode.window.tabGroups.activeTabGroup.activeTab?.input);
+}
+
 /** Returns the file of which a document is a version. Git and its like change only the scheme. */
 export async function workingFileOf(version: vscode.Uri): Promise<vscode.Uri | undefined> {
   if (version.scheme.startsWith(schemePrefix)) return undefined;

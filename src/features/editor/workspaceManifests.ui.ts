@@ -20,6 +20,8 @@ const mostFiles = 500;
 const largestFile = 256 * 1024;
 /** The number of files that are read at a time. */
 const BATCH_SIZE = 25;
+/** The time (ms) that a copy gets to fill a new folder. */
+const COPY_DELAY = 300;
 
 function isSkipped(uri: vscode.Uri): boolean {
   const isForeign = /\/(node_modules|\.git|vendor|dist)\//.test(uri.path);
@@ -48,6 +50,7 @@ export class WorkspaceManifests extends DisposableStore {
   readonly #log: (message: string) => void;
   #search: Promise<WorkspaceSearch> | undefined;
   #isComplete = true;
+  #isSearchDue = false;
   readonly #included = new Set<string>();
   #reading: Promise<void> | undefined;
   #completing: Promise<void> | undefined;
@@ -70,9 +73,10 @@ export class WorkspaceManifests extends DisposableStore {
       void pendingWork.track(this.#read(uri)).then(() => this.#changed.fire());
     watcher.onDidCreate(again);
     watcher.onDidChange(again);
-    // VS Code reports a deleted folder without its files, so `pattern` wouldn't match.
-    const deletions = this.add(vscode.workspace.createFileSystemWatcher('**', true, true));
-    deletions.onDidDelete((uri) => this.#forget(uri.toString()));
+    // VS Code can report a folder without its files, so `pattern` wouldn't match.
+    const folders = this.add(vscode.workspace.createFileSystemWatcher('**', false, true));
+    folders.onDidCreate((uri) => void pendingWork.track(this.#created(uri)));
+    folders.onDidDelete((uri) => this.#forget(uri.toString()));
     this.#reading = pendingWork.track(this.#readAll());
   }
 
@@ -81,10 +85,17 @@ export class WorkspaceManifests extends DisposableStore {
     const inFolder = [...this.#files.keys()].filter((key) => key.startsWith(`${uri}/`));
     for (const key of inFolder) this.#files.delete(key);
     if (this.#files.delete(uri) || inFolder.length > 0) this.#changed.fire();
-    // The folder may have been renamed.
-    if (inFolder.length === 0) return;
+  }
+
+  /** Searches again after a folder has been added or renamed. */
+  async #created(uri: vscode.Uri): Promise<void> {
+    const isWanted = !isSkipped(uri) && (await (await this.#searching()).isWantedFolder(uri));
+    if (!isWanted || this.#isSearchDue) return;
+    this.#isSearchDue = true;
+    await new Promise((resolve) => setTimeout(resolve, COPY_DELAY));
+    this.#isSearchDue = false;
     this.#completing = undefined;
-    void pendingWork.track(this.#readAll());
+    await this.#readAll();
   }
 
   /** Starts reading, and includes this file and those that it most likely refers to. */
@@ -187,11 +198,9 @@ export class WorkspaceManifests extends DisposableStore {
       const bytes = await vscode.workspace.fs.readFile(uri);
       const limit = isKustomization(key) ? MAX_MANIFEST_MB << 20 : largestFile;
       const text = bytes.length > limit ? undefined : decodeText(bytes);
-      const manifest =
-        text === undefined || (onlyModel && !search.mayShapeModel(text)) ? undefined : parse(text);
-      const isRelevant =
-        isKustomization(key) || manifest?.documents.some((document) => document.objects.length > 0);
-      if (manifest && isRelevant)
+      const mayShapeModel = isKustomization(key) || search.mayShapeModel(text ?? '');
+      const manifest = text !== undefined && (mayShapeModel || !onlyModel) ? parse(text) : undefined;
+      if (manifest && (mayShapeModel || manifest.documents.some(({ objects }) => objects.length > 0)))
         this.#files.set(key, { uri: key, manifest, checkout: await search.checkoutOf(uri, manifest.text) });
       else this.#files.delete(key);
     } catch (error) {

@@ -25,6 +25,11 @@ export class WorkspaceSearch {
     return gitIgnore.ignores(vscode.workspace.asRelativePath(file, false));
   }
 
+  async isWantedFolder(uri: vscode.Uri): Promise<boolean> {
+    if (await this.isIgnored(vscode.Uri.joinPath(uri, 'kustomization.yaml'))) return false;
+    return (await ifFound(vscode.workspace.fs.stat(uri)))?.type === vscode.FileType.Directory;
+  }
+
   /** Returns the checkout of a file that may belong to Flux or Argo CD. */
   async checkoutOf(file: vscode.Uri, text: string): Promise<Checkout | undefined> {
     const root = vscode.workspace.getWorkspaceFolder(file)?.uri;

@@ -45,7 +45,7 @@ async function indexAppliers(repository: Repository): Promise<Appliers> {
 }
 
 async function readChanges({ spec, object, file }: Applier, repository: Repository): Promise<ApplierChanges> {
-  if (!at(spec, 'postBuild')) return { spec, variables: undefined };
+  if (!object || !at(spec, 'postBuild')) return { spec, variables: undefined };
   const values = new Map<string, string>();
   const add = (map: YamlNode | undefined): void => {
     for (const [name, { value }] of mapAt(map)?.byKey ?? [])

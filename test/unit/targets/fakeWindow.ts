@@ -15,13 +15,16 @@ export function uriOf(text: string): Uri {
   return new Uri(`/${path}`, scheme);
 }
 
-/** Puts a document, or the diff of two, in front of the other tabs. */
+/** Puts a document, the diff of two, or the diffs of more in front of the other tabs. */
 export function showTab(sides: readonly string[], others: readonly string[] = []): void {
   const [original, modified] = sides.map(uriOf);
   const textTab = (uri: Uri) => ({ input: Object.assign(new TabInputText(), { uri }) });
-  const activeTab = modified
+  const textDiffs = sides.map(uriOf).map((uri) => ({ original: uri, modified: uri }));
+  const single = modified
     ? { input: Object.assign(new TabInputTextDiff(), { original, modified }) }
     : original && textTab(original);
+  const activeTab = sides.length > 2 ? { input: { textDiffs } } : single;
+  Object.assign(window, { activeTextEditor: original && { document: { uri: original } } });
   window.tabGroups.activeTabGroup = { activeTab };
   window.tabGroups.all = [{ tabs: [activeTab ?? [], ...others.map(uriOf).map(textTab)].flat() }];
 }

@@ -26,12 +26,13 @@ const overlay = (name: string): Files => ({
 const base = { 'base/kustomization.yaml': 'resources: [web.yaml]', 'base/web.yaml': set('web') };
 const both = { ...base, ...overlay('dev'), ...overlay('prod') };
 const chart = { 'chart/Chart.yaml': 'name: db', 'chart/values.yaml': 'replicas: 3' };
+const remote = { 'a/kustomization.yaml': 'resources: [https://example.com/app]' };
 const devChosen = { 'overlays.dev': ['file:///dev'] };
 
 interface Row {
   /** `open.yaml` is always open in the background. */
   readonly files?: Files;
-  /** A document, or the sides of a diff. */
+  /** A document, the sides of a diff, or the files of a commit. The first has the cursor. */
   readonly front?: string | readonly string[];
   readonly selected?: readonly string[];
   /** Defaults to `prod`. */
@@ -62,6 +63,15 @@ const table: Readonly<Record<string, Row>> = {
     files: { 'a.yaml': set('a') },
     front: ['git:a.yaml', 'git:a.yaml'],
     target: 'file a.yaml → prod/sidebar',
+  },
+  'a commit with a manifest': {
+    files: { 'a.md': '', 'b.md': '', 'a.yaml': set('a') },
+    front: ['git:a.md', 'git:b.md', 'git:a.yaml'],
+    target: 'file a.yaml → prod/sidebar',
+  },
+  'a commit without one': {
+    front: ['git:a.md', 'git:b.md', 'git:c.md'],
+    target: /doesn't show one of your files/,
   },
   "Git's version of a patch": {
     files: both,
@@ -102,6 +112,16 @@ const table: Readonly<Record<string, Row>> = {
     files: { ...base, 'base/examples/web.yaml': set('web, namespace: test') },
     front: 'base/examples/web.yaml',
     target: 'file base/examples/web.yaml → prod/sidebar',
+  },
+  'a ConfigMap beside a kustomization with a remote base': {
+    files: { ...remote, 'a/a.yaml': object('v1', 'ConfigMap', 'a') },
+    front: 'a/a.yaml',
+    target: /seems to be a patch/,
+  },
+  'a Namespace beside it': {
+    files: { ...remote, 'a/a.yaml': object('v1', 'Namespace', 'a') },
+    front: 'a/a.yaml',
+    target: 'file a/a.yaml → prod/sidebar',
   },
   'a Job beside a kustomization': {
     files: { ...both, 'dev/job.yaml': object('batch/v1', 'Job', 'once') },
@@ -183,6 +203,20 @@ const table: Readonly<Record<string, Row>> = {
     asks: ['prod'],
     target: 'overlay prod → dev/sidebar',
   },
+  'a base that its chosen overlay no longer lists': {
+    files: { ...both, 'dev/kustomization.yaml': 'resources: [../bsae]' },
+    front: 'base/web.yaml',
+    context: 'dev',
+    stored: devChosen,
+    asks: ['prod'],
+    target: 'overlay prod → dev/sidebar',
+  },
+  "a base, after another app's chosen overlay is gone": {
+    files: both,
+    front: 'base/web.yaml',
+    stored: { 'overlays.prod': ['file:///other/prod', 'file:///prod'] },
+    target: 'overlay prod → prod/sidebar',
+  },
   'a base that is selected with a patch': {
     files: both,
     selected: ['base/web.yaml', 'prod/patch.yaml'],
@@ -193,6 +227,14 @@ const table: Readonly<Record<string, Row>> = {
     files: { 'audit/a.yaml': set('a'), 'app.yaml': argo('audit', 'audit') },
     front: 'audit/a.yaml',
     target: 'file audit/a.yaml → prod/audit',
+  },
+  'such a file, if the Application has a merge conflict': {
+    files: {
+      'audit/a.yaml': set('a'),
+      'app.yaml': argo('audit', 'audit').replace('spec', '<<<<<<< HEAD\nspec'),
+    },
+    front: 'audit/a.yaml',
+    target: /app\.yaml is invalid YAML/,
   },
   'such a file that the index lacks': {
     files: { 'audit/a.yaml': set('a'), 'app.yaml': argo('audit', 'audit') },

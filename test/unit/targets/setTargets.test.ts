@@ -41,7 +41,7 @@ function open(files: Files, names: string[] = [], running = true) {
   return {
     targets,
     change: (path: string) => onDisk.fire(uriOf(path)),
-    async shown(): Promise<string | undefined> {
+    shown: async (): Promise<string | undefined> => {
       const use = await deps.overlays.useOf(file);
       targets.known(file, use, written);
       await nextTurn();

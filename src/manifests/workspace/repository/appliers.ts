@@ -2,17 +2,18 @@ import ignore, { type Ignore } from 'ignore';
 import { addTo } from '../../../base/multiMap.ts';
 import { isKustomization, uriOfPath } from '../../yaml/kustomization.ts';
 import { at, mapsAt, scalarAt, stringAt, type YamlNode } from '../../yaml/nodes.ts';
-import type { KubeObject } from '../../yaml/parse.ts';
+import { type KubeObject, parse } from '../../yaml/parse.ts';
 import type { ManifestFile } from '../file.ts';
 import { mayBeAt } from './checkout.ts';
 import { objectsIn } from './layer.ts';
-import { type Naming, UNCHANGED } from './naming.ts';
+import { type Naming, UNKNOWN } from './naming.ts';
 import { folderOf, foldersAbove, keyOf } from './uris.ts';
 
 /** A Flux Kustomization, or a source of an Argo CD Application, that deploys a folder. */
 export interface Applier {
   readonly tool: 'Flux' | 'Argo CD';
-  readonly object: KubeObject;
+  /** Undefined if it is invalid YAML. */
+  readonly object: KubeObject | undefined;
   readonly file: ManifestFile;
   /** Has fields like those of a kustomization, such as `patches`. */
   readonly spec: YamlNode | undefined;
@@ -31,10 +32,36 @@ export const GITOPS_GROUPS = {
   Application: 'argoproj.io',
 } as const;
 
-export function gitOpsObjectsIn({ manifest }: ManifestFile): readonly KubeObject[] {
+export function hasGitOps(file: ManifestFile): boolean {
+  return gitOpsObjectsIn(file).length > 0 || brokenAppliersIn(file).length > 0;
+}
+
+/** A merge conflict or a typo leaves the path readable, but makes the rest unknown. */
+function brokenAppliersIn(file: ManifestFile): readonly Applier[] {
+  const { templated, documents, text } = file.manifest;
+  if (templated || !documents.some(({ error }) => error)) return [];
+  return text.split(/^---/m).flatMap((document) => {
+    const isFlux = document.includes(`${GITOPS_GROUPS.Kustomization}/v`);
+    if (!isFlux && !document.includes(`${GITOPS_GROUPS.Application}/v`)) return [];
+    if (!parse(document).documents.some(({ error }) => error)) return [];
+    const urls = [...document.matchAll(/\brepoURL: ["']?([^\s"',}]+)/g)].map(([, url = '']) => url);
+    return [...document.matchAll(/\bpath: ["']?([\w.][\w./-]*)/g)].map(([, path = '']) => ({
+      tool: isFlux ? 'Flux' : 'Argo CD',
+      object: undefined,
+      file,
+      spec: undefined,
+      naming: UNKNOWN,
+      path,
+      urls,
+      selects: () => true,
+    }));
+  });
+}
+
+function gitOpsObjectsIn({ manifest }: ManifestFile): readonly KubeObject[] {
   const groups: Partial<Record<string, string>> = GITOPS_GROUPS;
-  return (manifest.templated ? [] : objectsIn(manifest)).filter(({ apiVersion, kind }) =>
-    apiVersion.startsWith(`${groups[kind]}/`),
+  return (manifest.templated ? [] : objectsIn(manifest)).filter(
+    ({ apiVersion, kind, document }) => !document.error && apiVersion.startsWith(`${groups[kind]}/`),
   );
 }
 
@@ -43,10 +70,11 @@ function appliersIn(files: readonly ManifestFile[]): readonly Applier[] {
   const urls = new Map<string | undefined, string[]>();
   for (const { object } of all)
     if (object.kind === 'GitRepository') addTo(urls, object.name, stringAt(object.node, 'spec', 'url') ?? '');
-  return all.flatMap(({ object, file }) => {
+  const readable = all.flatMap(({ object, file }) => {
     if (object.kind === 'Kustomization') return ofFlux(object, file, urls);
     return object.kind === 'Application' ? ofArgo(object, file) : [];
   });
+  return [...readable, ...files.flatMap(brokenAppliersIn)];
 }
 
 /** @param gitUrls by the name of the GitRepository */
@@ -102,8 +130,7 @@ function namingOf(spec: YamlNode | undefined, namespace?: string, defaultNamespa
   const [prefix = '', suffix = ''] = [stringAt(spec, 'namePrefix'), stringAt(spec, 'nameSuffix')];
   // A variable is replaced only in the cluster.
   const isLiteral = (text: string): boolean => /^[-a-z\d.]*$/.test(text);
-  if (![namespace ?? '', defaultNamespace ?? '', prefix, suffix].every(isLiteral))
-    return { ...UNCHANGED, isCertain: false };
+  if (![namespace ?? '', defaultNamespace ?? '', prefix, suffix].every(isLiteral)) return UNKNOWN;
   return {
     namespace: namespace || undefined,
     defaultNamespace: defaultNamespace || undefined,

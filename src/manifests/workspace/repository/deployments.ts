@@ -16,6 +16,8 @@ export interface Deployment {
   readonly tool: Applier['tool'] | undefined;
   /** What that tool does to the folder's objects. */
   readonly naming: Naming;
+  /** The URI of that tool's file, if it is invalid YAML. */
+  readonly brokenFile?: string | undefined;
 }
 
 export interface Structure {
@@ -33,6 +35,7 @@ export function deploymentsAt({ appliers }: Structure, uri: string, layer?: Laye
   const all = found.appliers.map((applier) => ({
     ...common,
     tool: applier.tool,
+    brokenFile: applier.object ? undefined : applier.file.uri,
     naming: namingOver(layer, applier),
   }));
   return [...new Map(all.map((one) => [JSON.stringify(one.naming), one])).values()];

@@ -2,7 +2,7 @@ import { memo } from '../../../base/memo.ts';
 import { mapsAt, stringAt } from '../../yaml/nodes.ts';
 import type { Manifest } from '../../yaml/parse.ts';
 import type { ManifestFile } from '../file.ts';
-import { Appliers, GITOPS_GROUPS, gitOpsObjectsIn } from './appliers.ts';
+import { Appliers, GITOPS_GROUPS, hasGitOps } from './appliers.ts';
 import { type Deployment, deploymentsAt, isApplied, overlaysOf, type Structure } from './deployments.ts';
 import { Graph, type Listing } from './graph.ts';
 import {
@@ -184,7 +184,7 @@ const parts = new WeakMap<Manifest, 'applier' | 'other' | 'none'>();
 
 function partOf(file: ManifestFile): 'applier' | 'other' | 'none' {
   return memo(parts, file.manifest, () => {
-    if (gitOpsObjectsIn(file).length > 0) return 'applier';
+    if (hasGitOps(file)) return 'applier';
     return layerIn(file) || objectsIn(file.manifest).some(isPlugin) ? 'other' : 'none';
   });
 }

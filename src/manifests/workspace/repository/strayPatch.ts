@@ -1,4 +1,4 @@
-import { seqAt } from '../../yaml/nodes.ts';
+import { at, seqAt } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 import type { ManifestFile } from '../file.ts';
 import { isBuildable, objectsIn } from './layer.ts';
@@ -36,7 +36,12 @@ export function isStrayPatch(uri: string, files: readonly ManifestFile[]): boole
   return objectsIn(own).some((object) => {
     const namesakes = applied.get(idOf(object)) ?? [];
     return isBeside
-      ? namesakes.length > 0 || hasUnseenObjects || isGenerated(object)
+      ? namesakes.length > 0 || (hasUnseenObjects && !looksComplete(object)) || isGenerated(object)
       : namesakes.some(({ namespace }) => namespace === object.namespace || moved.has(object.namespace));
   });
+}
+
+/** A Namespace is often applied first, by itself. The patch of a workload has no need for its selector. */
+function looksComplete({ kind, node }: KubeObject): boolean {
+  return kind === 'Namespace' || ['selector', 'template'].every((key) => at(node, 'spec', key));
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { untilPasses } from '../../dev/lib/waiting.ts';
@@ -91,6 +91,12 @@ journey(
     }
     await useContext('dev');
     await lens('Overlay: overlays/dev').waitFor();
+
+    // The watcher can miss the files of a copied tree.
+    for (const folder of ['base', 'overlays/prod'])
+      await cp(join(window.folder, folder), join(window.folder, 'copy', folder), { recursive: true });
+    await window.openFile('copy/base/web.yaml');
+    await lens('Overlay: copy/overlays/prod').waitFor();
 
     // Helm reads the values from disk, so the check saves them first.
     const home = await mkdtemp(join(tmpdir(), 'kubesets-helm-'));

@@ -1,4 +1,4 @@
-import type { V1Container, V1PodSpec } from '@kubernetes/client-node';
+import type { V1Container, V1PodSpec, V1StatefulSet } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { podName } from '../../domain/names.ts';
@@ -84,12 +84,7 @@ export async function setConnectionString(
   const { spec } = await readSet(client, set, signal);
   const { serviceName = '', replicas = 1, ordinals, template } = spec ?? {};
   const podSpec = (template?.spec ?? { containers: [] }) as V1PodSpec;
-  const ports = podSpec.containers.flatMap(({ ports = [] }) =>
-    ports.map(({ containerPort }) => containerPort),
-  );
-  const served = [...ports, 27017]
-    .map((port) => serverAt(podSpec.containers, port))
-    .find((found) => found?.server.facts.system === 'mongodb');
+  const served = mongoServer(podSpec);
   if (!served) throw noProxy();
   await assertNames(client, set, { serviceName, replicas }, signal);
   const firstOrdinal = ordinals?.start ?? 0;
@@ -109,6 +104,36 @@ export async function setConnectionString(
   return { ...copied, warnings: [...warnings, ...copied.warnings] };
 }
 
+function mongoServer({ containers }: V1PodSpec): ServedPort | undefined {
+  const ports = containers.flatMap(({ ports = [] }) => ports.map(({ containerPort }) => containerPort));
+  return [...ports, 27017]
+    .map((port) => serverAt(containers, port))
+    .find((found) => found?.server.facts.system === 'mongodb');
+}
+
+/** Returns the sets that {@link setConnectionString} accepts. @throws UserError if there are none */
+export async function connectableSets(
+  client: Client,
+  sets: readonly V1StatefulSet[],
+  signal: AbortSignal,
+): Promise<readonly V1StatefulSet[]> {
+  const results = await Promise.allSettled(
+    sets
+      .filter(({ spec }) => spec?.template.spec && mongoServer(spec.template.spec))
+      .map(async (set) => {
+        const [{ namespace = '', name = '' } = {}, { serviceName = '', replicas = 1 } = {}] = [
+          set.metadata,
+          set.spec,
+        ];
+        await assertNames(client, { namespace, name }, { serviceName, replicas }, signal);
+        return set;
+      }),
+  );
+  const found = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+  if (found.length > 0 || sets.length === 0) return found;
+  throw results[0]?.status === 'rejected' ? results[0].reason : noProxy();
+}
+
 function singleHostText(pod: string): string {
   return l10n.t('It lists only {0}, because the pod template names no replica set.', pod);
 }
@@ -126,7 +151,7 @@ function noProxy(): UserError {
 /** @throws UserError if a StatefulSet's pods have no names in the cluster's DNS */
 async function assertNames(
   client: Client,
-  { namespace, name }: SetRef,
+  { namespace, name }: Pick<SetRef, 'namespace' | 'name'>,
   { serviceName, replicas }: { readonly serviceName: string; readonly replicas: number },
   signal: AbortSignal,
 ): Promise<void> {

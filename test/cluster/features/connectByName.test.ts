@@ -242,12 +242,20 @@ describe('Connect by Name', { concurrency: false }, () => {
     }
   });
 
-  test('lists its own StatefulSets while the window shows another namespace', async (t) => {
+  test('lists its StatefulSets that have a connection string, while the window shows another namespace', async (t) => {
+    const mongodb = { image: 'registry.example/mongo:8', ports: [{ containerPort: 27017 }] };
+    await create(
+      service('orders', { clusterIP: 'None' }),
+      workload('StatefulSet', 'orders', 1, mongodb, { serviceName: 'orders' }),
+    );
     const { id } = await start();
     await configure({ namespaces: ['default'] });
     t.after(() => configure({ namespaces: [space.name] }));
     const sets = await worker.client.request(nameRequests.sets, { id });
-    assert.ok(sets.some(({ name, namespace }) => name === 'cache' && namespace === space.name));
+    assert.deepEqual(
+      sets.map(({ name }) => name),
+      ['orders'],
+    );
   });
 
   test('requires the password as soon as the setting is turned on again', async () => {

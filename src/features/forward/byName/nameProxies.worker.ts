@@ -10,7 +10,7 @@ import { clusterRef, type SetRef } from '../../../state/objects/refs.ts';
 import type { Services } from '../../../state/session/services.ts';
 import { clusterChanged, type Sessions } from '../../../state/session/sessions.ts';
 import type { NamesRow } from '../../../views/rows/rows.ts';
-import { setConnectionString } from '../connectionStrings.worker.ts';
+import { connectableSets, setConnectionString } from '../connectionStrings.worker.ts';
 import { assertMayForward, createConnector } from '../forwardsHost.worker.ts';
 import { ClusterNames } from './clusterNames.worker.ts';
 import { NameProxy } from './nameProxy.worker.ts';
@@ -53,7 +53,8 @@ async function statefulSets(
       allItems((page) => apps.listNamespacedStatefulSet({ namespace, ...page })),
     ),
   );
-  return lists.flat().map(({ metadata: { namespace = '', name = '', uid = '' } = {} }) => ({
+  const sets = await connectableSets(client, lists.flat(), signal);
+  return sets.map(({ metadata: { namespace = '', name = '', uid = '' } = {} }) => ({
     kind: 'StatefulSet',
     ...clusterRef(proxy),
     namespace,

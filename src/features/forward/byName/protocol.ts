@@ -33,7 +33,7 @@ export interface ProxyCredentials {
 export const nameRequests = {
   start: request<ConnectByName, StartedByName>('names/start'),
   credentials: request<{ id: string }, ProxyCredentials>('names/credentials'),
-  /** Lists the StatefulSets that a proxy reaches, regardless of the window's context and namespaces. */
+  /** Lists a proxy's StatefulSets that have a connection string, whatever the window shows. */
   sets: request<{ id: string }, readonly SetRef[]>('names/sets'),
   /**
    * Returns a connection string for a client that connects to all pods of a StatefulSet through the proxy at

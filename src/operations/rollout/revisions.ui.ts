@@ -7,6 +7,7 @@ import { pick } from '../../host/quickInput.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { changeText } from '../../plans/model/changeText.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
+import { RESTARTED_AT } from '../../state/objects/templateChange.ts';
 import type { DiffDocuments } from '../apply/diffDocuments.ui.ts';
 import { assertPossible, type ConfirmDeps, confirmPlan } from '../confirm.ui.ts';
 import { type RevisionSummary, rolloutRequests } from './protocol.ts';
@@ -76,10 +77,17 @@ async function pickRevision(
     description: [formatDuration(Date.now() - revision.created), shortListText(revision.pods)]
       .filter(Boolean)
       .join(' · '),
-    detail: changeText(revision.changes) || revision.images.join(', '),
+    detail: revisionText(revision),
     revision,
   }));
   return (await pick(choices, { title, placeHolder })).revision;
+}
+
+function revisionText({ changes, images }: RevisionSummary): string {
+  const others = changes.filter(({ path }) => !path.endsWith(RESTARTED_AT));
+  const isRestart = changes.some(({ path, to }) => path.endsWith(RESTARTED_AT) && to !== '');
+  const parts = [isRestart ? vscode.l10n.t('Restarted') : '', changeText(others)];
+  return parts.filter(Boolean).join('; ') || images.join(', ');
 }
 
 async function compare(

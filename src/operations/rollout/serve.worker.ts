@@ -1,7 +1,7 @@
 import { UserError } from '../../base/errors.ts';
 import type { Client } from '../../kube/client.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
-import { describeChanges } from '../../plans/model/changeText.ts';
+import { describeForUser } from '../../plans/model/changeText.ts';
 import { types } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
 import { revisionOf } from '../../plans/model/sets.ts';
@@ -35,7 +35,7 @@ export async function listRevisions(
       created,
       template: toYaml(template),
       images: (template.spec?.containers ?? []).flatMap(({ image }) => image ?? []),
-      changes: describeChanges(templateChanges(all[i + 1]?.template ?? template, template), set.kind),
+      changes: describeForUser(templateChanges(all[i + 1]?.template ?? template, template), set.kind),
       pods: pods.filter((pod) => revisionOf(pod) === label).map((pod) => pod.name),
     }),
   );

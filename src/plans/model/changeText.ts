@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { listText } from '../../base/listText.ts';
-import { maskCredentials } from '../../base/mask.ts';
+import { isCredentialName, maskCredentials } from '../../base/mask.ts';
 import { compareNames, parsePodName } from '../../domain/names.ts';
 import type { Change } from './diff.ts';
 import type { ObjectRef } from './refs.ts';
@@ -36,6 +36,17 @@ export function describeChanges(changes: readonly Change[], kind: string): reado
     if (from === undefined || to === undefined || kind === 'Secret' || FREE_TEXT.test(path))
       return withoutValues;
     return hasCredential(path, from) || hasCredential(path, to) ? withoutValues : { path, from, to };
+  });
+}
+
+/** For the user's eyes only: also has the values of variables, unless they look like credentials. */
+export function describeForUser(changes: readonly Change[], kind: string): readonly FieldChange[] {
+  return describeChanges(changes, kind).map((described, i) => {
+    const [change, name] = [changes[i], /\.env\[([^[\]]+)\]\.value$/.exec(described.path)?.[1]];
+    if (name === undefined || isCredentialName(name) || !change || change.type === 'order') return described;
+    const [from, to] = [scalarText(change.before), scalarText(change.after)];
+    if (from === undefined || to === undefined) return described;
+    return hasCredential(name, from) || hasCredential(name, to) ? described : { ...described, from, to };
   });
 }
 

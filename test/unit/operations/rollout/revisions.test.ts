@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fake } from '../../../support/fakeVscode.ts';
+import { describeForUser } from '../../../../src/plans/model/changeText.ts';
+import { templateChanges } from '../../../../src/plans/simulation/revisions.ts';
+import { RESTARTED_AT } from '../../../../src/state/objects/templateChange.ts';
+import { fake, window } from '../../../support/fakeVscode.ts';
 
 const { showRevisions } = await import('../../../../src/operations/rollout/revisions.ui.ts');
 
@@ -30,4 +33,36 @@ test('Show Revisions lists the revisions, and compares two selected revisions', 
   assert.match(fake.texts('pick')[0] ?? '', /Revision 3\nRevision 2\nRevision 1/);
   await run([1], 'Revision 1');
   assert.deepEqual(compared, ['db: revision 1 ↔ revision 3: v1 v3', 'db: revision 1: v1 v1']);
+});
+
+test('a revision shows the values of its variables, but no credential, and calls a restart so', async (t) => {
+  const template = (env: Record<string, string>, annotations = {}) => ({
+    metadata: { annotations },
+    spec: {
+      containers: [{ name: 'main', env: Object.entries(env).map(([name, value]) => ({ name, value })) }],
+    },
+  });
+  const pairs = [
+    [template({ LEVEL: 'info' }), template({ LEVEL: 'debug' })],
+    [template({ DB_PASS: 'a' }), template({ DB_PASS: 'b' })],
+    [template({ URL: 'pg://db' }), template({ URL: 'pg://me:hunter2@db' })],
+    [template({}), template({}, { [RESTARTED_AT]: '2027-01-01T00:00:00Z' })],
+  ] as const;
+  const revisions = pairs.map(([before, after]) => ({
+    created: 0,
+    pods: [],
+    images: [],
+    changes: describeForUser(templateChanges(before, after), 'StatefulSet'),
+  }));
+  const { mock } = t.mock.method(window, 'showQuickPick');
+  const worker = { request: () => Promise.resolve(revisions) };
+  fake.reset();
+  await assert.rejects(showRevisions({ worker } as never, { row: { type: 'statefulset', set } }), {
+    code: 'cancelled',
+  });
+  const items = (await mock.calls[0]?.arguments[0]) as unknown as { detail: string }[];
+  assert.deepEqual(
+    items.map(({ detail }) => detail),
+    ['main: env[LEVEL].value info → debug', 'main: env[DB_PASS].value', 'main: env[URL].value', 'Restarted'],
+  );
 });

@@ -1,12 +1,13 @@
 import type { Reason } from '../../state/causes/reason.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
+import type { PodCount } from '../../views/rows/rows.ts';
 
 // The map of a cluster's or a DaemonSet's nodes. The worker computes it, and the webview draws it.
 
 /** The state of a DaemonSet's pod, or the state of a node and its pods. */
 export type TileState = MemberState | 'nodeNotReady' | 'podsNotReady' | 'cordoned';
 
-export interface Tile {
+export interface Tile extends PodCount {
   readonly name: string;
   readonly state: TileState;
   /** The node's value for the `groupBy` label. */
@@ -19,8 +20,6 @@ export interface Tile {
   readonly member?: string;
   /** True if a DaemonSet counts the node as ready although the tile has another state. */
   readonly isReady?: true;
-  /** The number of pods on the node. Absent until pods have been listed, and in a DaemonSet's map. */
-  readonly pods?: number;
 }
 
 export interface MapContent {

@@ -20,8 +20,9 @@ export function tileStateText(state: TileState): string {
 }
 
 /** For example `Insufficient cpu on 4 of 6 nodes · Pending`, like in the tree. */
-export function tileText({ state, reason, pod, pods, member, isReady }: Tile): string {
-  const count = pods === undefined ? '' : nodePodsText(pods);
+export function tileText(tile: Tile): string {
+  const { state, reason, pod, member, isReady } = tile;
+  const count = nodePodsText(tile);
   const cause = reason && causeText(reason);
   switch (state) {
     case 'nodeNotReady':

@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { formatDuration } from '../../base/duration.ts';
 import { visible, visibleLine } from '../../base/visible.ts';
-import { ZONE } from '../../domain/names.ts';
+import { compareNames, ZONE } from '../../domain/names.ts';
 import { type Cause, lookUpCause } from '../../state/causes/cause.ts';
+import { isProblem } from '../../state/causes/podReasons.ts';
 import { stateText } from '../../state/causes/reasonText.ts';
 import { hasNoNodes } from '../../state/causes/setReasons.ts';
 import { WORST_FIRST } from '../../state/members/memberState.ts';
@@ -34,8 +35,18 @@ import {
   pageLog,
   withOthers,
 } from './banner.worker.ts';
-import type { Fact, Icon, Page, PageProblem, PageRows } from './page.ts';
-import { type MemberDetails, type MemberLine, type Meter, PAGE_SIZE, type PageChoices } from './page.ts';
+import {
+  type Fact,
+  type Icon,
+  type MemberDetails,
+  type MemberLine,
+  type Meter,
+  type Page,
+  PAGE_SIZE,
+  type PageChoices,
+  type PageProblem,
+  type PageRows,
+} from './page.ts';
 import { claimFact, fact } from './podDetails.ts';
 import { readEvents } from './readEvents.worker.ts';
 import {
@@ -48,10 +59,14 @@ import {
 } from './readPage.worker.ts';
 import { timelines } from './timelines.ts';
 
+const AFTER_PROBLEMS = 1000;
+
 /** A member, before its row is computed. A set can have thousands of them. */
 interface Candidate extends StateFacts {
   readonly id: string;
   readonly node: string | undefined;
+  /** True for a node's second pod. */
+  readonly isExtra?: boolean;
   row(): PodRow;
 }
 
@@ -188,7 +203,7 @@ function nodeHeader(node: Node, from: PageSources): Header {
     status: join(
       stateText(row.ready ? 'ready' : 'notReady'),
       row.unschedulable ? l10n.t('cordoned') : '',
-      row.pods === undefined ? '' : nodePodsText(row.pods),
+      nodePodsText(row),
     ),
     origin: [
       ...(labels[ZONE] ? [l10n.t('Zone {0}', labels[ZONE])] : []),
@@ -213,13 +228,15 @@ function listCandidates(object: SetObject | Node, { sources }: PageSources): rea
       return { id: `${pod.ref.namespace}/${pod.ref.name}`, node: undefined, state, reasons, row: () => row };
     });
   }
-  return allMembers(object, sources).map((member) => ({
+  const members = allMembers(object, sources).map((member) => ({
     id: memberId(member),
     node: 'node' in member ? member.node : member.pod?.nodeName,
     state: member.state,
     reasons: member.reasons,
+    isExtra: 'second' in member,
     row: () => memberRow(object, member, sources),
   }));
+  return object.kind === 'DaemonSet' ? members.sort((a, b) => compareNames(a.id, b.id)) : members;
 }
 
 /**
@@ -236,10 +253,11 @@ function choose(
     `${id} ${node} ${view.node(node)?.meta.labels[ZONE] ?? ''}`.toLowerCase().includes(text);
   const expected = all.length <= PAGE_SIZE ? all : all.filter(({ state }) => state !== 'excluded');
   const matching = text === '' ? expected : all.filter(matches);
+  // Lines stay in place during a rollout. A problem comes first only if it could be on another page.
   const rank = (member: Candidate): number => {
-    // If all lines fit on one page, they stay in place when their health changes.
-    if (expected.length <= PAGE_SIZE) return Number(member.state === 'excluded');
-    return urgencyRank(member) * WORST_FIRST.length + WORST_FIRST.indexOf(member.state);
+    if (expected.length > PAGE_SIZE && isProblem(member))
+      return urgencyRank(member) * WORST_FIRST.length + WORST_FIRST.indexOf(member.state);
+    return AFTER_PROBLEMS + (member.isExtra ? 2 : Number(member.state === 'excluded'));
   };
   const sorted = matching.toSorted((a, b) => rank(a) - rank(b));
   const offset = Math.max(0, Math.min(wanted, Math.floor((sorted.length - 1) / PAGE_SIZE) * PAGE_SIZE));
@@ -259,7 +277,7 @@ function buildLine(
   const { pod } = row;
   const node = row.type === 'nodeMember' ? row.node : pod?.node;
   const zone = view.node(node ?? '')?.meta.labels[ZONE];
-  const cause = rowCause(row) ?? explanations(row)[0];
+  const cause = lineCause(row);
   return {
     id,
     name: present(row).label,
@@ -278,6 +296,12 @@ function buildLine(
     }),
     ...(row.usage && usageMeters(row.usage)),
   };
+}
+
+/** The passing explanations of a DaemonSet's rollout would push the other lines up and down. */
+function lineCause(row: PodRow): Cause | undefined {
+  const isPassing = row.type === 'nodeMember' && row.state !== 'excluded' && row.state !== 'misscheduled';
+  return rowCause(row) ?? (isPassing ? undefined : explanations(row)[0]);
 }
 
 /** Returns why a pod is in a state that is no problem, for example why it is waiting. */

@@ -11,7 +11,7 @@ import { isTrue } from '../../state/objects/podStatus.ts';
 import { clusterRef, setRef } from '../../state/objects/refs.ts';
 import { withNodesProblem } from './childRows.ts';
 import { formatKey } from './keys.ts';
-import type { NodePodRow, NodeRow, Row, UnlistedNodeRow } from './rows.ts';
+import type { NodePodRow, NodeRow, PodCount, Row, UnlistedNodeRow } from './rows.ts';
 import type { NodeState, RowSources } from './rowSources.ts';
 import { expectStateChange, podSources } from './setRows.ts';
 
@@ -34,9 +34,10 @@ export function shownPodsOn(node: string, { view, namespaces }: RowSources): rea
 }
 
 /** Counts the pods of a node. If a namespace is denied, a node without known pods may have some. */
-export function podCount({ length }: readonly Pod[], sources: RowSources): { readonly pods?: number } {
+export function podCount({ length }: readonly Pod[], sources: RowSources): PodCount {
   const isUnknown = sources.unlisted?.('pods') ?? (length === 0 && sources.problem?.('pods'));
-  return isUnknown ? {} : { pods: length };
+  if (isUnknown) return {};
+  return length === 0 && sources.namespaces ? { pods: 0, isOfSelection: true } : { pods: length };
 }
 
 function unlistedNodeRow(name: string, sources: RowSources): UnlistedNodeRow {

@@ -227,7 +227,14 @@ export interface ContainerRow extends RowBase, UnhealthyContainer {
   readonly pod: PodRef;
 }
 
-export interface NodeRow extends MeasuredRow, NodeRef {
+export interface PodCount {
+  /** The number of pods on a node. Absent until pods have been listed. */
+  readonly pods?: number;
+  /** Set if there are none, but the node may run those of namespaces that aren't selected. */
+  readonly isOfSelection?: true;
+}
+
+export interface NodeRow extends PodCount, MeasuredRow, NodeRef {
   readonly type: 'node';
   readonly uid: string;
   readonly ready: boolean;
@@ -235,8 +242,6 @@ export interface NodeRow extends MeasuredRow, NodeRef {
   readonly reason?: Reason;
   readonly unschedulable: boolean;
   readonly taints: readonly string[];
-  /** The number of pods on the node. Absent until pods have been listed. */
-  readonly pods?: number;
   /** The number of pods that aren't ready. Absent if there are none, or if the node itself isn't ready. */
   readonly unreadyPods?: number;
   /** True if one of these pods has a problem, as opposed to starting or ending normally. */

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../base/visible.ts';
-import { causeText } from '../../state/causes/cause.ts';
+import { type Cause, causeText } from '../../state/causes/cause.ts';
 import { reasonText, stateText } from '../../state/causes/reasonText.ts';
 import type { UnhealthyContainer } from '../../state/members/podState.ts';
 import { managerText } from '../../state/objects/managers.ts';
@@ -196,7 +196,7 @@ function nodeText(row: NodeRow): RowText {
     row.ready ? '' : stateText('notReady'),
     row.unschedulable ? l10n.t('cordoned') : '',
     row.unreadyPods === undefined ? '' : l10n.t('{0} not ready', row.unreadyPods),
-    row.pods === undefined ? '' : nodePodsText(row.pods),
+    nodePodsText(row),
     shareText(row.usage),
   );
   return {
@@ -238,11 +238,14 @@ export function readyText(row: SetRow): string {
   return l10n.t('{0}/{1} ready', row.ready, expectedPodCount(row));
 }
 
+const SET_ICONS = { statefulset: 'database', daemonset: 'server-environment' } as const;
+
 /** For example `2/3 ready · starting mongodb-2`, or `Image not found: web:2 · web-2 · 2/3 ready`. */
 function setText(row: SetRow): RowText {
   const { set, unready } = row;
-  const problem = unready?.isProblem ? unready : undefined;
   const cause = rowCause(row);
+  const failing = unready?.isProblem ? unready : undefined;
+  const problem = isCorrected(cause) ? undefined : failing;
   const blocked = blockedText(row, problem);
   const progress = progressText(row);
   const others = unready?.otherProblems ?? [];
@@ -253,11 +256,11 @@ function setText(row: SetRow): RowText {
     noun: set.kind,
     label: set.name,
     description: join(problem?.member, ...moreCauses, blocked, progress, nearText(row)),
-    icon: row.type === 'statefulset' ? 'database' : 'server-environment',
+    icon: SET_ICONS[row.type],
     tooltip: [
       `${set.kind} ${set.namespace}/${set.name}`,
       join(readyText(row), blocked, progress),
-      ...(problem ? [`${problem.member}: ${memberText(problem, reasonText)}`] : []),
+      ...(failing ? [`${failing.member}: ${memberText(failing, reasonText)}`] : []),
       row.problem ? reasonText(row.problem) : '',
       remedyText(cause),
       ...others.map(({ member, reason }) => `${member}: ${causeText(reason)}`),
@@ -277,6 +280,11 @@ function setText(row: SetRow): RowText {
   const startsWithCause = (cause || blocked) && !row.incident;
   const description = startsWithCause ? join(details, readyText(row)) : join(readyText(row), details);
   return { ...text, description, ...severityIcon(row) };
+}
+
+/** After the template has been corrected, the pod's own cause would make the correction look failed. */
+function isCorrected(cause: Cause | undefined): boolean {
+  return cause?.code === 'rollout-blocked';
 }
 
 function severityIcon(row: Row): Partial<Pick<RowText, 'icon' | 'color'>> {

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { MemberState } from '../../state/members/memberState.ts';
+import type { PodCount } from '../rows/rows.ts';
 
 /** How VS Code displays a row. `icon` and `color` are IDs of product icons and theme colors. */
 export interface Presentation {
@@ -64,8 +65,9 @@ export function podsText(count: number): string {
 }
 
 /** Counts the pods on a node. The pods of other workloads aren't watched, so the total is unknown. */
-export function nodePodsText(count: number): string {
-  return count === 0 ? l10n.t('no sets') : podsText(count);
+export function nodePodsText({ pods, isOfSelection }: PodCount): string {
+  if (pods !== 0) return pods === undefined ? '' : podsText(pods);
+  return isOfSelection ? l10n.t('no sets in the selected namespaces') : l10n.t('no sets');
 }
 
 /** Explains the count of {@link nodePodsText}. */

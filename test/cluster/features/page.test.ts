@@ -7,7 +7,8 @@ import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { isSettled, nodeObject, type LiveNode } from '../../../dev/cluster/nodes.ts';
 import { eventually, untilPasses } from '../../../dev/lib/waiting.ts';
 import type { Page } from '../../../src/features/page/page.ts';
-import { pageRequests } from '../../../src/features/page/protocol.ts';
+import { lineCauses } from '../../../src/features/page/lineCauses.ts';
+import { pageChanged, pageRequests } from '../../../src/features/page/protocol.ts';
 import { clusterRef, type SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests, type WorkerSettings } from '../../../src/state/protocol.ts';
 import { daemonSet, statefulSet } from '../../e2e/sets.ts';
@@ -149,6 +150,31 @@ test("investigates a pod that isn't ready, and continues after the worker has cr
   await kubectl('scale', 'statefulset/db', '--replicas=0');
   await page.until(({ status }) => assert.match(status, /^0\/0 ready/));
   worker.log.length = 0;
+});
+
+test("keeps the lines of a DaemonSet's nodes in place during a rollout", async (t) => {
+  const { kubectl, worker, set } = await world(t, daemonSet('agent'));
+  const page = new TestPage(worker, set);
+  await page.until(({ members }) =>
+    assert.deepEqual(
+      members.map(({ state }) => state),
+      Array(20).fill('Ready'),
+    ),
+  );
+  await page.until(({ status }) => assert.match(status, /^25\/25 ready/));
+  const layouts = new Set<string>();
+  const states = new Set<string>();
+  worker.client.on(pageChanged, ({ page: shown }) => {
+    if (!shown) return;
+    layouts.add([...names(shown), ...lineCauses(shown).values()].join());
+    for (const { state } of shown.members) states.add(state);
+  });
+  const strategy = { updateStrategy: { rollingUpdate: { maxUnavailable: 5 } }, minReadySeconds: 1 };
+  await kubectl('patch', 'daemonset', 'agent', '-p', JSON.stringify({ spec: strategy }));
+  await kubectl('rollout', 'restart', 'daemonset/agent');
+  await kubectl('rollout', 'status', 'daemonset/agent');
+  assert.ok(states.size > 1, 'The page has shown the rollout.');
+  assert.deepEqual([...layouts], [nodes.slice(0, 20).join()]);
 });
 
 test("lists a DaemonSet's nodes in pages with problems first, and links to the page of a failed node", async (t) => {

@@ -72,6 +72,7 @@ export function commandDeps(
       show: () => Promise.resolve(),
       showText: (_name: string, text: string) => Promise.resolve(void (planText = text)),
     },
+    choices: { chartsWith: () => [] },
     overlays: { choose: () => Promise.resolve([]) },
     savedSets: savedSetsOf(worker),
     views: { openSets: () => Promise.resolve() },

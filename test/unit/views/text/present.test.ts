@@ -1,3 +1,4 @@
+import { nodeRows } from '../../../../src/views/rows/nodeRows.ts';
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { found } from '../../../../src/state/causes/cause.ts';
@@ -148,12 +149,28 @@ describe('a set that is updated', () => {
     assert.deepEqual([members[3]?.description, members[3]?.color], ['Not created yet', undefined]);
   });
 
+  test('starts with the blocked rollout after the template has been corrected', () => {
+    const set = mongodb({ updateRevision: 'r3', updatedReplicas: 0 });
+    const waiting = { waiting: { reason: 'ErrImagePull', message: 'pull "web:2": not found' } };
+    const failed = pod('mongodb-2', set, {
+      ready: false,
+      labels: { 'controller-revision-hash': 'r2' },
+      status: container(waiting),
+    });
+    const [row] = rowsOf({ statefulsets: [set], pods: [...ready(set, 'mongodb-0', 'mongodb-1'), failed] });
+    assert.equal(row?.description, 'Rollout blocked by mongodb-2 · 0/3 updated · 2/3 ready');
+  });
+
   test('starts with the problem that blocks the update', () => {
     const set = mongodb({ updateRevision: 'r2', updatedReplicas: 1 });
     const waiting = { waiting: { reason: 'ErrImagePull', message: 'pull "web:2": not found' } };
     const pods = [
       ...ready(set, 'mongodb-0', 'mongodb-1'),
-      pod('mongodb-2', set, { ready: false, status: container(waiting) }),
+      pod('mongodb-2', set, {
+        ready: false,
+        labels: { 'controller-revision-hash': 'r2' },
+        status: container(waiting),
+      }),
     ];
     const [row] = rowsOf({ statefulsets: [set], pods });
     assert.equal(
@@ -410,4 +427,14 @@ test("a pod's row names its state once", () => {
     memberText({ state: 'terminating', reasons: [found('finalizer', { name: 'a' })] }),
     'Blocked by finalizer a · Terminating',
   );
+});
+
+test("a node doesn't claim to have no sets if only some namespaces are selected", () => {
+  const texts = [undefined, ['other']].map((namespaces) => {
+    const sources = { ...rowSources({ nodes: [node('n1')] }), ...(namespaces && { namespaces }) };
+    return nodeRows(sources)
+      .map((row) => present(row).description)
+      .join();
+  });
+  assert.deepEqual(texts, ['no sets', 'no sets in the selected namespaces']);
 });

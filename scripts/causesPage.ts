@@ -131,7 +131,7 @@ if the pod doesn't become ready. A probe that is wrong, or whose output is a kno
 
 A first start on a new volume is no problem while its startup probe runs. Neither is a recovery after a first crash or after a long run, while the log shows progress.
 
-To get help, use [the diagnosis](commands.md#get-help-with-an-error).
+To get help, use [the diagnosis](sidebar.md#get-help-with-an-error).
 
 ${sections.join('\n\n')}
 

@@ -156,7 +156,7 @@ export const availabilityRiskTypes = {
     brief: ({ changes }) => l10n.t('The partition undoes the update: {0}.', shortChangeText(changes)),
   }),
   obstacle: defineRisk<BlockedPods>({
-    meaning: "A pod won't come back, or a [new pod](plans.md#new-pods) won't start",
+    meaning: "A pod won't come back, or a [new pod](plan-reference.md#new-pods) won't start",
     level: 'availability',
     headline: (pods) => (pods.isLost && !pods.awaitsUncordon ? obstacleText(pods) : undefined),
     message: (pods) =>

@@ -14,7 +14,7 @@ export type DrainBlocker =
 
 export const drainRiskTypes = {
   'drain-blocked': defineRisk<Objects & DrainBlocker>({
-    meaning: "A [drain](plans.md#drains) can't finish, for example because of a PodDisruptionBudget",
+    meaning: "A [drain](drains.md) can't finish, for example because of a PodDisruptionBudget",
     level: 'availability',
     rank: () => -1,
     headline: blockedHeadline,

@@ -33,7 +33,8 @@ export interface Managed {
 
 export const managerRiskTypes = {
   'claims-at-risk': defineRisk<ClaimValues & KnownRule>({
-    meaning: '[Somebody else](plans.md#claims-at-risk) may delete volume claims because of the change',
+    meaning:
+      '[Somebody else](plan-reference.md#claims-at-risk) may delete volume claims because of the change',
     level: 'data',
     rank: ({ areVolumesRetained }) => (areVolumesRetained ? 3 : 0),
     headline: ({ areVolumesRetained }) =>

@@ -123,7 +123,7 @@ export const otherRiskTypes = {
   }),
   unchecked: defineRisk<Unknown>({
     meaning:
-      "Something [couldn't be checked](plans.md#if-a-check-fails): a permission is missing, or a request failed",
+      "Something [couldn't be checked](plan-reference.md#if-a-check-fails): a permission is missing, or a request failed",
     level(unknown) {
       if (unknown.type === 'kinds') return unknown.endangers;
       if (unknown.type === 'new-pods') return unknown.hasFailed ? 'other' : 'detail';

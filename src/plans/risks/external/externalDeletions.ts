@@ -8,7 +8,7 @@ import type { ExternalDeletion, Forecast, RelatedObjects } from '../prediction.t
 import { finalizerDeletions, resourceDeletions, revisionDeletions } from './ownership.ts';
 import { autoscalerDeletions, managerDeletions, scaleDownDeletions } from './policy.ts';
 
-/** Returns what others may delete, of the objects that the simulation keeps. docs/plans.md has the rules. */
+/** Returns what others may delete, of the objects that the simulation keeps. See docs/plan-reference.md. */
 export function findExternalDeletions(
   change: Future,
   operators: RelatedObjects['operators'],

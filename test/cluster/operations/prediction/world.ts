@@ -234,7 +234,7 @@ export class World implements AsyncDisposable {
 
   /**
    * The controller doesn't watch claims. If it waits for a stale one, only another change of the set wakes it
-   * (see docs/plans.md).
+   * (see docs/plan-reference.md).
    */
   #wakeAfterStaleClaim(): void {
     const { set, history } = this.scenario;

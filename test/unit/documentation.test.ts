@@ -72,10 +72,13 @@ test("the documentation has each setting's default, and starts with those that a
 test("the documentation has each scaffold's version, and says which ones run with the real program", () => {
   const systems = catalogue().filter(({ id }) => id !== 'statefulset' && id !== 'daemonset');
   const tested = systems.filter(({ id }) => cases.some((one) => one.id === id && one.image));
-  const rows = tableRows(read('docs/systems.md'), '# Systems');
+  const rows = tableRows(read('docs/systems.md'), '## Scaffolds');
+  const results = tableRows(read('docs/tested-systems.md'), '# Tests of the systems');
   assert.equal(rows.length, systems.length);
+  assert.equal(results.length, systems.length);
   for (const system of systems) {
-    const [, version, result] = rows.find(([title]) => title === system.title) ?? [];
+    const [, version] = rows.find(([title]) => title === system.title) ?? [];
+    const [, result] = results.find(([title]) => title === system.title) ?? [];
     const { text } = scaffold(system, {}, (size) => new Uint8Array(size));
     assert.equal(/image: \S+:v?([\d.]+)/.exec(text)?.[1], version, system.title);
     assert.equal(result?.startsWith('yes'), tested.includes(system), system.title);

@@ -11,7 +11,7 @@ import { removeWorld, Stage } from './world.ts';
 // Gives kubectl and Kube Sets the same kubeconfig, role or gateway, and requires the same outcome. The table
 // is in cases.ts.
 
-const page = await readFile(join(root, 'docs/clusters.md'), 'utf8');
+const page = await readFile(join(root, 'docs/connection-differences.md'), 'utf8');
 after(removeWorld);
 
 const textOf = (outcome: Outcome): string => ('error' in outcome ? outcome.error : outcome.result);
@@ -40,7 +40,8 @@ async function play({ given, task = whoAmI, ...expected }: Case): Promise<void> 
   assertOutcome('kubectl', theirs, 'both' in expected ? expected.both : expected.kubectl);
   assertOutcome('Kube Sets', ours, 'both' in expected ? expected.both : expected.ours);
   if ('both' in expected) assert.deepEqual(ours, theirs);
-  if ('difference' in expected) assert.ok(page.includes(`| ${expected.difference} `), 'docs/clusters.md');
+  if ('difference' in expected)
+    assert.ok(page.includes(`| ${expected.difference} `), 'docs/connection-differences.md');
   else if ('kubectl' in expected) assert.equal('error' in ours, 'error' in theirs);
 }
 

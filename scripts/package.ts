@@ -24,7 +24,7 @@ const allowed = [
   // Translations. The English texts are part of the code.
   /^l10n\/bundle\.l10n\.[\w-]+\.json$/,
   /^media\/(?:walkthrough\/)?[\w-]+\.(png|svg|woff2?)$/,
-  /^media\/\w+\.tmLanguage\.json$/,
+  /^media\/\w+\.(?:tmLanguage|language-configuration)\.json$/,
   /^snippets\/kubernetes\.json$/,
 ];
 const required = [

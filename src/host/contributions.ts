@@ -29,6 +29,9 @@ export const yamlScheme = 'kubesets-yaml';
 /** The URI scheme for a live set that is being edited. Saving such a document applies its changes. */
 export const editScheme = 'kubesets-edit';
 
+/** The language of live edits. It is YAML without Auto Save, which VS Code turns off only by language. */
+export const editLanguage = 'kubesets-live';
+
 /** The URI scheme for the output of charts and kustomizations. Its findings appear in their sources. */
 export const renderedScheme = 'kubesets-rendered';
 

@@ -40,13 +40,6 @@ journey(
   async ({ window, cluster }) => {
     const shows = (expected: RegExp) =>
       untilPasses(async () => assert.match(await window.editorText(), expected));
-    const autoSaved = () =>
-      untilPasses(async () =>
-        assert.equal(
-          await window.bridge.run(({ window: { activeTextEditor } }) => activeTextEditor?.document.isDirty),
-          false,
-        ),
-      );
     // Earlier journeys can leave findings in other documents.
     const findings = (expected: RegExp) =>
       untilPasses(async () => {
@@ -59,7 +52,8 @@ journey(
         );
         assert.match(messages.join('\n'), expected);
       });
-    const save = () => window.command('workbench.action.files.save');
+    // Not Ctrl+S, but VS Code's own command, which ends only after the plan.
+    const save = () => window.palette('File: Save');
     const liveSpec = async () => (await cluster.get<LiveSet>('statefulset', 'db', namespace))?.spec;
     await cluster.create(namespace, statefulSet('db', 0), daemonSet('agent'));
     await cluster.must(['-n', namespace, 'annotate', 'sts/db', 'vault={{- with secret "a" }}\n{{ end }}']);
@@ -68,9 +62,8 @@ journey(
     await window.menu('db', 'Edit Workload');
     await shows(/^# The live StatefulSet/);
 
-    // An abandoned edit is gone, even if it was saved.
+    // An abandoned edit is gone.
     await replaceText(window, 'replicas: 0', 'replicas: 7\n  typo: 1');
-    await autoSaved();
     // A budget may exist, although the document has none.
     await findings(/^(?![^]*Missing PodDisruptionBudget)[^]*Unknown field "typo"/);
     const uri = await window.bridge.run(({ window: { activeTextEditor } }) =>
@@ -96,30 +89,15 @@ journey(
     assert.match(completions, /Parallel/);
     await replaceText(window, 'replica: 1', 'replicas: 1');
     await replaceText(window, 'busybox:1.37', 'busybox:mine');
-    await autoSaved();
     await window.idle();
     assert.equal(await window.page.locator('.monaco-dialog-box').count(), 0);
     await window.milestone('editor');
 
-    // Ctrl+S shows the plan even during a slow Auto Save.
-    await window.focusEditor();
-    await window.bridge.run(async ({ commands, workspace }) => {
-      const saving = Promise.withResolvers<void>();
-      const listener = workspace.onWillSaveTextDocument((event) => {
-        // VS Code stops waiting after 1.5 s.
-        event.waitUntil(new Promise(() => saving.resolve()));
-      });
-      await commands.executeCommand('editor.action.insertLineAfter');
-      await saving.promise;
-      listener.dispose();
-    });
-    await window.page.keyboard.press('Control+s');
-    assert.match((await window.dialog('Cancel')).detail, /busybox:mine/);
-    await autoSaved();
-
     // The text survives a canceled plan and a move to another group.
     await save();
     assert.match((await window.dialog('Cancel')).detail, /busybox:mine/);
+    await window.toast(/haven't been applied/);
+    await window.command('notifications.clearAll');
     await window.command('workbench.action.moveEditorToNextGroup');
     await window.menu('db', 'Edit Workload');
     await shows(/busybox:mine/);
@@ -146,9 +124,6 @@ journey(
     await shows(/^# The live DaemonSet/);
 
     // Saving while closing the editor still applies the edit.
-    await window.bridge.run(({ workspace }) =>
-      workspace.getConfiguration().update('files.autoSave', 'off', true),
-    );
     await replaceText(window, 'busybox:1.37', 'busybox:closed');
     await window.page.locator('.tab.active.dirty .tab-actions a').click();
     await window.page
@@ -161,6 +136,11 @@ journey(
     await window.type('agent');
     await untilPasses(async () =>
       assert.match(JSON.stringify(await cluster.get('daemonset', 'agent', namespace)), /busybox:closed/),
+    );
+
+    await untilPasses(async () => assert.doesNotMatch((await window.tabs()).join(), /live/));
+    await window.bridge.run(({ workspace }) =>
+      workspace.getConfiguration().update('files.autoSave', 'off', true),
     );
 
     // Fix in Editor finds an open file that Git ignores, and selects the wrong value.

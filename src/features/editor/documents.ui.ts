@@ -1,12 +1,18 @@
 import * as vscode from 'vscode';
-import { diffScheme, editScheme, renderedScheme, yamlScheme } from '../../host/contributions.ts';
+import {
+  diffScheme,
+  editLanguage,
+  editScheme,
+  renderedScheme,
+  yamlScheme,
+} from '../../host/contributions.ts';
 import { type Manifest, parse } from '../../manifests/yaml/parse.ts';
 
 /** The size limit in UTF-16 units. Larger files aren't edited by hand. */
 export const largestManifest = 1_000_000;
 
 /** Other extensions give the language `helm` to plain manifests, too. */
-export const manifestLanguages: readonly string[] = ['yaml', 'helm'];
+export const manifestLanguages: readonly string[] = ['yaml', 'helm', editLanguage];
 
 export function hasManifestLanguage({ languageId }: vscode.TextDocument): boolean {
   return manifestLanguages.includes(languageId);

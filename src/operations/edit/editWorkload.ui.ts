@@ -19,7 +19,7 @@ import { pageCause } from '../../views/rows/rowCause.ts';
 import { isMember, isSetRow } from '../../views/rows/rows.ts';
 import { newEdit } from './applyEdit.ui.ts';
 import { differencesText, fixText, isAppliedDirectly, needsLiveEdit, sourceText } from './editText.ts';
-import { findTabs, hasChanges, type LiveEdits, uriOf } from './liveEdits.ui.ts';
+import { findTabs, hasChanges, type LiveEdits, openDocument } from './liveEdits.ui.ts';
 import { type EditableSet, editRequests, type Fix, type FixRequest, type WantedSet } from './protocol.ts';
 
 interface Deps {
@@ -184,7 +184,7 @@ async function openLive({ liveEdits }: Deps, target: EditableSet): Promise<void>
     await vscode.window.tabGroups.close(earlier.flatMap(findTabs));
     liveEdits.put(edit);
   }
-  const document = await vscode.workspace.openTextDocument(uriOf(edit));
+  const document = await openDocument(edit);
   const text = document.getText();
   const root = parse(text).documents[0]?.objects[0]?.node;
   const proposed = fix && root && withQuickFix(text, proposeIn(text, root, fix), fix.mistake);

@@ -1,8 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../base/disposable.ts';
-import { decodeText } from '../../base/text.ts';
-import { withoutIcons } from '../../base/visible.ts';
-import { type CommandId, editScheme } from '../../host/contributions.ts';
+import { withoutIcons, withoutLinks } from '../../base/visible.ts';
+import { type CommandId, editLanguage, editScheme } from '../../host/contributions.ts';
 import { documentUri } from '../../host/documentUri.ts';
 import type { EditedRef } from './protocol.ts';
 
@@ -13,47 +12,42 @@ export interface LiveEdit {
   readonly contextLabel: string;
   /** The YAML before the user's changes. Only their text replaces it, so Undo can't revert other changes. */
   readonly base: string;
-  /** The saved text. */
-  readonly text: string;
   /** In ms since 1970. */
-  readonly savedAt: number;
+  readonly openedAt: number;
   /** The ID of the edit that has the user's text from before a reload. */
   readonly replaces?: string;
 }
 
 /**
- * The file system of live edits. A set can contain passwords, so the text is kept only in memory, and only
- * while an editor shows it. A save by the user runs *Apply Changes*, but Auto Save doesn't. Ctrl+S is
- * bound to that command, because VS Code doesn't report a save that begins while Auto Save is running.
+ * The file system of live edits. A file has the text that is applied, and the user's changes exist only in
+ * its document. So VS Code marks them as unsaved, and asks before it discards them.
+ *
+ * A save by the user runs *Apply Changes*, and fails unless that succeeds. Ctrl+S is bound directly to that
+ * command, so that a canceled plan isn't reported as a failed save.
+ *
+ * A set can contain passwords, so its text is kept only in memory, and only while an editor shows it.
  */
 export class LiveEdits implements vscode.FileSystemProvider, Disposable {
   readonly #edits = new Map<string, LiveEdit>();
   readonly #store = new DisposableStore();
   readonly onDidChangeFile = this.#store.add(new vscode.EventEmitter<vscode.FileChangeEvent[]>()).event;
-  readonly #quiet = new WeakSet<vscode.TextDocument>();
+  /** The IDs of the edits whose current save the user has started. */
+  readonly #savedByUser = new Set<string>();
+  /** The IDs of the edits that {@link markSaved} is saving. */
+  readonly #settled = new Set<string>();
 
   constructor() {
     // VS Code restores the editors of the previous window. Only unsaved ones still have their text.
     void vscode.window.tabGroups.close(allTabs().filter((tab) => editIdsIn(tab).length > 0 && !tab.isDirty));
-    // A user who saves while closing the editor still gets the plan.
-    const applying = new Set<string>();
-    const savedByUser = new WeakSet<vscode.TextDocument>();
     const subscriptions = [
       vscode.workspace.registerFileSystemProvider(editScheme, this, { isCaseSensitive: true }),
-      vscode.workspace.onWillSaveTextDocument(({ document, reason }) => {
-        const isManual = reason === vscode.TextDocumentSaveReason.Manual && !this.#quiet.has(document);
-        if (isManual && document.uri.scheme === editScheme) savedByUser.add(document);
-      }),
-      vscode.workspace.onDidSaveTextDocument(async (document) => {
-        if (!savedByUser.delete(document)) return;
-        const id = document.uri.query;
-        applying.add(id);
-        await vscode.commands.executeCommand('kubesets.applyEdit', document.uri);
-        applying.delete(id);
-        this.#forgetIfClosed(id);
+      vscode.workspace.onWillSaveTextDocument(({ document: { uri }, reason }) => {
+        if (uri.scheme !== editScheme) return;
+        if (reason === vscode.TextDocumentSaveReason.Manual) this.#savedByUser.add(uri.query);
+        else this.#savedByUser.delete(uri.query);
       }),
       vscode.window.tabGroups.onDidChangeTabs(({ closed }) => {
-        for (const id of closed.flatMap(editIdsIn)) if (!applying.has(id)) this.#forgetIfClosed(id);
+        for (const id of closed.flatMap(editIdsIn)) this.#forgetIfClosed(id);
       }),
       vscode.languages.registerCodeLensProvider(
         { scheme: editScheme },
@@ -73,21 +67,25 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
       .filter((edit) => findTabs(edit).length > 0)
       .filter(({ set }) => set.context === context && set.clusterId === clusterId)
       .filter(({ set }) => set.kind === kind && set.namespace === namespace && set.name === name)
-      .sort((a, b) => b.savedAt - a.savedAt);
+      .sort((a, b) => b.openedAt - a.openedAt);
   }
 
   put(edit: LiveEdit): void {
     this.#edits.set(edit.id, edit);
   }
 
-  /** Stores the text of a document without showing its plan. */
-  async saveQuietly(document: vscode.TextDocument): Promise<void> {
+  /**
+   * Makes the text of a document the base of its edit, so that the editor closes without a question.
+   * Resolves only after a save that is already running has ended.
+   */
+  async markSaved(edit: LiveEdit, document: vscode.TextDocument): Promise<void> {
+    this.put({ ...edit, base: document.getText() });
     if (!document.isDirty) return;
-    this.#quiet.add(document);
+    this.#settled.add(edit.id);
     try {
       await document.save();
     } finally {
-      this.#quiet.delete(document);
+      this.#settled.delete(edit.id);
     }
   }
 
@@ -109,7 +107,7 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
         arguments: [document.uri],
       });
     const reload = lens('kubesets.reloadEdit', vscode.l10n.t('Reload from Cluster'));
-    if (document.getText() === edit.base && edit.replaces === undefined) return [reload];
+    if (document.getText() === edit.base) return [reload];
     return [lens('kubesets.applyEdit', vscode.l10n.t('Apply Changes to {0}…', edit.contextLabel)), reload];
   }
 
@@ -120,16 +118,21 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
   }
 
   stat(uri: vscode.Uri): vscode.FileStat {
-    const { savedAt } = this.#existing(uri);
-    return { type: vscode.FileType.File, ctime: 0, mtime: savedAt, size: this.readFile(uri).length };
+    const { openedAt } = this.#existing(uri);
+    return { type: vscode.FileType.File, ctime: 0, mtime: openedAt, size: this.readFile(uri).length };
   }
 
   readFile(uri: vscode.Uri): Uint8Array {
-    return new TextEncoder().encode(this.#existing(uri).text);
+    return new TextEncoder().encode(this.#existing(uri).base);
   }
 
-  writeFile(uri: vscode.Uri, content: Uint8Array): void {
-    this.put({ ...this.#existing(uri), text: decodeText(content), savedAt: Date.now() });
+  async writeFile(uri: vscode.Uri): Promise<void> {
+    const { id, contextLabel } = this.#existing(uri);
+    const isByUser = this.#savedByUser.delete(id);
+    if (this.#settled.has(id)) return;
+    if (isByUser && (await vscode.commands.executeCommand('kubesets.applyEdit', uri))) return;
+    const message = vscode.l10n.t("Your changes haven't been applied to {0}.", contextLabel);
+    throw vscode.FileSystemError.Unavailable(withoutLinks(message));
   }
 
   readonly watch = () => vscode.Disposable.from();
@@ -149,11 +152,14 @@ export function uriOf({ id, set, contextLabel }: LiveEdit): vscode.Uri {
   return documentUri(editScheme, path, id);
 }
 
-/** Returns whether an edit has text of the user, saved or not. */
+export async function openDocument(edit: LiveEdit): Promise<vscode.TextDocument> {
+  const document = await vscode.workspace.openTextDocument(uriOf(edit));
+  return vscode.languages.setTextDocumentLanguage(document, editLanguage);
+}
+
+/** Returns whether an edit has text that isn't applied. */
 export function hasChanges(edit: LiveEdit): boolean {
-  return (
-    edit.text !== edit.base || edit.replaces !== undefined || findTabs(edit).some(({ isDirty }) => isDirty)
-  );
+  return findTabs(edit).some(({ isDirty }) => isDirty);
 }
 
 export function findTabs({ id }: LiveEdit): readonly vscode.Tab[] {

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import { UserError } from '../../../../src/base/errors.ts';
 import {
   commands,
   fake,
+  FileSystemError,
   languages,
   TabInputText,
   TextDocumentSaveReason,
@@ -22,34 +24,41 @@ const base = 'apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: db}\n';
 const register = () => ({ dispose: () => undefined });
 Object.assign(Uri, { from: (parts: object) => parts });
 Object.assign(languages, { registerCodeLensProvider: register });
+Object.assign(FileSystemError, { Unavailable: (message: string) => new FileSystemError(message) });
 
-/** Opens a live edit. Its user closes the editor as soon as Show Plan has opened the plan. */
+/** Opens a live edit with unsaved text. Its user closes it as soon as Show Plan has opened the plan. */
 function openEditor({ text = `${base}spec: {replicas: 2}`, plan = () => planWith() } = {}) {
-  const edit = { id: '1', set, contextLabel: 'c', base, text, savedAt: 0 };
+  const edit = { id: '1', set, contextLabel: 'c', base, openedAt: 0 };
   const uri = uriOf(edit);
-  const document = { uri, getText: () => text, positionAt: () => ({ line: 0 }) };
-  const tab = { input: Object.assign(new TabInputText(), { uri }), group: {} };
-  const group = { tabs: [tab] };
   const [tabsChanged, willSave] = [new Emitter<object>(), new Emitter<object>()];
+  let saving: Promise<void> | undefined;
+  /** Like VS Code, joins a save that is running, and stays dirty if the file system rejects the text. */
+  const save = (reason = TextDocumentSaveReason.Manual): Promise<void> => {
+    if (saving) return saving;
+    willSave.fire({ document, reason });
+    const onFailure = (error: Error) => assert.match(error.message, /haven't been applied to c/);
+    saving = liveEdits
+      .writeFile(uri)
+      .then(() => void (document.isDirty = false), onFailure)
+      .finally(() => (saving = undefined));
+    return saving;
+  };
+  const document = { uri, isDirty: true, getText: () => text, positionAt: () => ({ line: 0 }), save };
+  const group = { tabs: [] as object[] };
   const close = () => tabsChanged.fire({ closed: group.tabs.splice(0) });
-  let didSave: (saved: object) => Promise<void>;
   Object.assign(window, {
     activeTextEditor: { document },
-    tabGroups: { all: [group], close: () => true, onDidChangeTabs: tabsChanged.event },
-    showTextDocument: () => (group.tabs = [tab]),
+    tabGroups: { all: [group], close, onDidChangeTabs: tabsChanged.event },
   });
   Object.assign(workspace, {
     textDocuments: [],
     openTextDocument: () => document,
     registerFileSystemProvider: register,
     onWillSaveTextDocument: willSave.event,
-    onDidSaveTextDocument(listener: typeof didSave) {
-      didSave = listener;
-      return register();
-    },
   });
   const liveEdits = new LiveEdits();
   liveEdits.put(edit);
+  group.tabs.push({ input: Object.assign(new TabInputText(), { uri }), group: {}, isActive: true });
   const { services, runs } = fakePlanner({ plan });
   const deps = {
     ...services,
@@ -62,71 +71,85 @@ function openEditor({ text = `${base}spec: {replicas: 2}`, plan = () => planWith
   const errors: string[] = [];
   const apply = () =>
     applyEdit(deps as never).catch((error: unknown) => void errors.push((error as UserError).code));
-  commands.executeCommand = apply;
-  const save = () => {
-    willSave.fire({ document, reason: TextDocumentSaveReason.Manual });
-    return didSave(document);
+  Object.assign(commands, { executeCommand: apply });
+  const state = async () => {
+    await setImmediate();
+    return { isOpen: liveEdits.get(uri) !== undefined, isDirty: document.isDirty, errors, runs: runs.length };
   };
-  const saveAndClose = async () => {
-    const saving = save();
-    close();
-    await saving;
-  };
-  const state = () => ({ isKept: liveEdits.get(uri)?.text === text, errors, runs: runs.length });
-  return { document, apply, save, saveAndClose, state };
+  return { document, apply, save, state, file: () => new TextDecoder().decode(liveEdits.readFile(uri)) };
 }
 
-test('reopens an editor that was saved on closing if the change fails, but not if it is canceled', async () => {
-  const failing = (code: UserError['code']) => () => {
-    throw new UserError({ code, message: code });
-  };
-  for (const [options, code, isKept] of [
-    [{ text: 'a: [' }, 'invalid', true],
-    [{ plan: failing('timeout') }, 'timeout', true],
-    [{ plan: failing('conflict') }, 'cancelled', true],
-    [{}, 'cancelled', false],
-  ] as const) {
-    fake.reset();
-    const editor = openEditor(options);
-    await editor.saveAndClose();
-    assert.deepEqual(editor.state(), { isKept, errors: [code], runs: 0 });
-  }
-});
+for (const start of ['save', 'apply'] as const) {
+  test(`an edit that is invalid, cut off, in conflict or canceled stays unsaved (${start})`, async () => {
+    const failing = (code: UserError['code']) => () => {
+      throw new UserError({ code, message: code });
+    };
+    for (const [options, code] of [
+      [{ text: 'a: [' }, 'invalid'],
+      [{ plan: failing('timeout') }, 'timeout'],
+      [{ plan: failing('conflict') }, 'cancelled'],
+      [{}, 'cancelled'],
+    ] as const) {
+      fake.reset();
+      const editor = openEditor(options);
+      await editor[start]();
+      assert.deepEqual(await editor.state(), { isOpen: true, isDirty: true, errors: [code], runs: 0 });
+      assert.equal(editor.file(), base);
+    }
+  });
 
-test('closing the editor after Show Plan abandons the edit', async () => {
-  for (const start of ['save', 'apply'] as const) {
+  test(`an applied edit is saved and closed (${start})`, async () => {
+    fake.reset('Apply');
+    const editor = openEditor();
+    await editor[start]();
+    assert.deepEqual(await editor.state(), { isOpen: false, isDirty: false, errors: [], runs: 1 });
+    assert.equal(fake.texts('dialog').length, 1);
+  });
+
+  test(`discarding the editor after Show Plan abandons the edit (${start})`, async () => {
     fake.reset('Show Plan', 'Back to Dialog', 'Apply');
     const editor = openEditor();
     await editor[start]();
-    assert.deepEqual(editor.state(), { isKept: false, errors: ['cancelled'], runs: 0 });
+    assert.partialDeepStrictEqual(await editor.state(), { isOpen: false, errors: ['cancelled'], runs: 0 });
     assert.equal(fake.texts('dialog').length, 1);
-  }
-});
+  });
+}
 
-test('applies an edit that was saved on closing, also after Show Plan', async () => {
-  fake.reset('Show Plan', 'Back to Dialog', 'Apply');
+test('Auto Save neither shows the plan nor saves the edit', async () => {
+  fake.reset('Apply');
   const editor = openEditor();
-  await editor.saveAndClose();
-  assert.deepEqual(editor.state(), { isKept: false, errors: [], runs: 1 });
+  const afterDelay = 2;
+  await editor.save(afterDelay);
+  assert.deepEqual(await editor.state(), { isOpen: true, isDirty: true, errors: [], runs: 0 });
 });
 
 test('applies nothing if the text has changed since it was planned', async () => {
   fake.reset('Apply');
   const editor = openEditor({
     plan() {
-      Object.assign(editor.document, { isDirty: true });
+      editor.document.getText = () => base;
       return planWith();
     },
   });
   await editor.apply();
-  assert.deepEqual(editor.state(), { isKept: true, errors: ['invalid'], runs: 0 });
+  assert.deepEqual(await editor.state(), { isOpen: true, isDirty: true, errors: ['invalid'], runs: 0 });
+});
+
+test('text that is typed while the plan runs stays unsaved', async (t) => {
+  fake.reset('Apply');
+  const editor = openEditor();
+  const applied = editor.document.getText();
+  t.mock.method(window, 'setStatusBarMessage', () => void (editor.document.getText = () => base));
+  await editor.apply();
+  assert.deepEqual(await editor.state(), { isOpen: true, isDirty: true, errors: [], runs: 1 });
+  assert.equal(editor.file(), applied);
 });
 
 test('the first line of a live ConfigMap says to change its file, too', () => {
   const live = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'db' } };
   const target = { set: { ...set, kind: 'ConfigMap' }, contextLabel: 'prod', version: '1.34', live } as const;
   assert.equal(
-    newEdit(target).text.split('\n')[0],
+    newEdit(target).base.split('\n')[0],
     '# The live ConfigMap in prod. If it comes from a file, change that file, too. Saving shows the plan.',
   );
 });

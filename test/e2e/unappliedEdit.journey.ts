@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import { copyFile } from 'node:fs/promises';
+import { untilPasses } from '../../dev/lib/waiting.ts';
+import type { LiveSet } from '../cluster/controllers.ts';
+import { proxied } from '../support/proxiedCluster.ts';
+import { replaceText } from './findings.ts';
+import { journey } from './journey.ts';
+import { statefulSet } from './sets.ts';
+
+const namespace = 'unapplied';
+
+journey(
+  namespace,
+  'asks before it closes a live edit that was canceled, refused or cut off, but not an applied one',
+  { settings: { 'files.autoSave': 'afterDelay', 'files.autoSaveDelay': 50 } },
+  async ({ window, cluster, kubeconfig }) => {
+    await using proxy = await proxied(cluster);
+    const save = async (): Promise<void> => {
+      await window.focusEditor();
+      await window.page.keyboard.press('Control+s');
+    };
+    const close = async (answer: string): Promise<void> => {
+      await window.idle();
+      await window.page.locator('.tab.active.dirty .tab-actions a').click({ timeout: 10_000 });
+      await window.page.locator('.monaco-dialog-box', { hasText: 'Do you want to save' }).waitFor();
+      await window.dialog(answer);
+    };
+    const assertAsks = async (): Promise<void> => {
+      await close('Cancel');
+      assert.match(await window.editorText(), /busybox:mine/);
+      await window.command('notifications.clearAll');
+    };
+    await copyFile(proxy.kubeconfig, kubeconfig);
+    await window.command('kubesets.refresh');
+    await cluster.create(namespace, statefulSet('draft', 0));
+    await window.openView('Kube Sets');
+    await window.menu('draft', 'Edit Workload');
+    await untilPasses(async () => assert.match(await window.editorText(), /^# The live StatefulSet/));
+    await replaceText(window, 'busybox:1.37', 'busybox:mine');
+
+    // Canceled, after Ctrl+S and after a save on closing.
+    await save();
+    assert.match((await window.dialog('Cancel')).detail, /busybox:mine/);
+    await assertAsks();
+    await close('Save');
+    assert.match((await window.dialog('Cancel')).detail, /busybox:mine/);
+    await window.toast(/haven't been applied/);
+    await assertAsks();
+
+    // Refused by the server.
+    await replaceText(window, 'replicas: 0', 'replicas: -1');
+    await save();
+    await window.toast(/replicas/);
+    await assertAsks();
+    await replaceText(window, 'replicas: -1', 'replicas: 0');
+
+    // Cut off between the plan and its confirmation.
+    await save();
+    await window.page.locator('.monaco-dialog-box').waitFor();
+    proxy.disconnect();
+    await window.dialog('Apply');
+    await window.toast(/refused|Lost connection/);
+    await assertAsks();
+    await proxy.network.listen();
+
+    // Refused because of a conflict. After the reload, only the old side has the change.
+    await cluster.must(['-n', namespace, 'set', 'image', 'sts/draft', 'main=busybox:theirs']);
+    await save();
+    await window.toast(/Someone else has changed/);
+    await assertAsks();
+    await save();
+    await window.toast(/Someone else has changed/, 'Reload from Cluster');
+    await untilPasses(async () => assert.match((await window.tabs()).join(), /^[^,]*Reloaded$/));
+    await close('Cancel');
+
+    // Applied: the editor closes without a question.
+    await replaceText(window, 'busybox:theirs', 'busybox:mine');
+    await save();
+    await window.dialog('Apply');
+    await untilPasses(async () => assert.deepEqual(await window.tabs(), []));
+    const live = await cluster.get<LiveSet>('statefulset', 'draft', namespace);
+    assert.equal(live?.spec?.template?.spec?.containers?.[0]?.image, 'busybox:mine');
+    assert.equal(await window.page.locator('.monaco-dialog-box').count(), 0);
+  },
+);

@@ -120,6 +120,8 @@ export const lookups = {
 export interface ListedContext extends ContextInfo {
   /** The unique short name. */
   readonly label: string;
+  /** True for the window's context, which can differ from the kubeconfig's current one. */
+  readonly isSelected: boolean;
   readonly hiddenEntries: readonly HiddenEntry[];
 }
 

@@ -16,7 +16,7 @@ export interface Deps {
 /** *Select Context* changes the context of this window, not the kubeconfig. */
 export async function selectContext({ worker, choices, views }: Deps): Promise<void> {
   const contexts = await worker.request(stateRequests.contexts);
-  const selected = choices.context ?? contexts.find(({ current }) => current)?.name;
+  const selected = choices.context ?? contexts.find(({ isSelected }) => isSelected)?.name;
   // The picker highlights its first item.
   const sorted = contexts.toSorted((a, b) => Number(b.name === selected) - Number(a.name === selected));
   const items = sorted.map((context) => ({

@@ -50,9 +50,7 @@ export function serveFiles(services: ViewServices): void {
     });
   }
 
-  router.on(fileRequests.readOnlyContexts, async () =>
-    (await sessions.contexts()).filter((context) => sessions.isReadOnly(context)).map(({ name }) => name),
-  );
+  router.on(fileRequests.readOnlyContexts, () => sessions.readOnlyContexts());
   on(fileRequests.claim, volumeOfClaim);
   on(fileRequests.volumesOfPod, volumesOfPod);
   on(fileRequests.siblings, findSiblings);

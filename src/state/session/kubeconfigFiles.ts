@@ -29,7 +29,7 @@ export class KubeconfigFiles {
   async load(): Promise<Kubeconfig> {
     if (!this.#used) {
       this.#modified = this.#paths().then(modifiedAt);
-      this.#used = this.#read();
+      this.#used = this.read();
     }
     const loading = this.#used;
     try {
@@ -48,7 +48,7 @@ export class KubeconfigFiles {
   /** Reads the files, but doesn't use them yet. Returns undefined if the result is already outdated. */
   async readNewer(): Promise<Kubeconfig | undefined> {
     // A file may be incomplete while another program writes it.
-    const reading = this.#read().catch(() => undefined);
+    const reading = this.read().catch(() => undefined);
     this.#newer = reading;
     const read = await reading;
     if (this.#newer !== reading) return undefined;
@@ -67,7 +67,8 @@ export class KubeconfigFiles {
     this.#newer = this.#newest = undefined;
   }
 
-  async #read(): Promise<Kubeconfig> {
+  /** Returns what the files have now, without using it. @throws UserError like `loadKubeconfig` */
+  async read(): Promise<Kubeconfig> {
     return loadKubeconfig(await this.#paths(), { readFile, env: this.#env });
   }
 

@@ -29,9 +29,7 @@ export async function namespaceAccess(
 
 async function selectedContext(sessions: Sessions): Promise<ContextInfo | undefined> {
   if (sessions.current) return sessions.current.target.context;
-  const selected = sessions.settings.context;
-  const contexts = await sessions.contexts();
-  return contexts.find(({ name, current }) => (selected === undefined ? current : name === selected));
+  return (await sessions.contexts()).find(({ isSelected }) => isSelected);
 }
 
 async function mayCreateNamespaces({ current }: Sessions, signal: AbortSignal): Promise<boolean | undefined> {

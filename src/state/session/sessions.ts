@@ -145,8 +145,9 @@ export class Sessions implements Disposable {
     this.#settings = settings;
     this.#configured.fire();
     const sameFiles = before && before.kubeconfig.join('\0') === settings.kubeconfig.join('\0');
-    if (!sameFiles) this.#forgetKubeconfig();
     if (!sameFiles || before.context !== settings.context) {
+      // The user has chosen from what the files have now.
+      this.#forgetKubeconfig();
       this.#pendingSelection = undefined;
       if (before && this.#isVisible) await this.#select().finally(() => void this.#pollKubeconfig());
       else if (before) {
@@ -304,14 +305,23 @@ export class Sessions implements Disposable {
     return only !== undefined && more.length === 0 ? only : target.context.namespace;
   }
 
+  /** Returns the contexts that the files have now, even if the sessions still use an earlier kubeconfig. */
   async contexts(): Promise<readonly ListedContext[]> {
-    const kubeconfig = await this.#files.load();
-    this.#updateLabels(kubeconfig);
+    const kubeconfig = await this.#files.read();
+    const labels = this.#labelsIn(kubeconfig);
+    const selected = this.current?.store.context ?? this.settings.context;
     return kubeconfig.contexts.map((context) => ({
       ...context,
-      label: this.labelOf(context.name),
+      label: labels.get(context.name) ?? context.name,
+      isSelected: selected === undefined ? context.current : context.name === selected,
       hiddenEntries: kubeconfig.hiddenEntries(context.name),
     }));
+  }
+
+  /** Returns the names of the read-only contexts of the kubeconfig in use. */
+  async readOnlyContexts(): Promise<readonly string[]> {
+    const { contexts } = await this.#files.load();
+    return contexts.filter((context) => this.isReadOnly(context)).map(({ name }) => name);
   }
 
   /** Returns the contexts with a credential plugin. Leaves kubeconfig errors to whoever opens a context. */
@@ -329,9 +339,12 @@ export class Sessions implements Disposable {
 
   #updateLabels(kubeconfig: Kubeconfig): void {
     if (this.#labels?.kubeconfig === kubeconfig) return;
+    this.#labels = { kubeconfig, byContext: this.#labelsIn(kubeconfig) };
+  }
+
+  #labelsIn({ contexts }: Kubeconfig): ReadonlyMap<string, string> {
     // A port forward can outlast the entry of its context.
-    const names = [...kubeconfig.contexts.map(({ name }) => name), ...this.#keepAlivesByContext.keys()];
-    this.#labels = { kubeconfig, byContext: contextLabels(names) };
+    return contextLabels([...contexts.map(({ name }) => name), ...this.#keepAlivesByContext.keys()]);
   }
 
   /** Reads the kubeconfig and lists all resources again. `state.error` reports an unreadable kubeconfig. */

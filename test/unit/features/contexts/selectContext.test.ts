@@ -24,12 +24,15 @@ after(() => server[Symbol.asyncDispose]());
 
 const kubeconfig = join(folder, 'config');
 
-function useContext(current: string): Promise<void> {
+function useContext(current: string, ...added: readonly string[]): Promise<void> {
   const config = {
     'current-context': current,
     clusters: [{ name: 'c', cluster: { server: server.url } }],
     users: [{ name: 'u', user: { token: 't' } }],
-    contexts: ['dev', 'prod', 'test'].map((name) => ({ name, context: { cluster: 'c', user: 'u' } })),
+    contexts: ['dev', 'prod', 'test', ...added].map((name) => ({
+      name,
+      context: { cluster: 'c', user: 'u' },
+    })),
   };
   return writeFile(kubeconfig, JSON.stringify(config));
 }
@@ -126,3 +129,17 @@ test("a context's namespaces don't move to the kubeconfig's next current context
     assert.deepEqual(await window.selection(), expected);
   }
 });
+
+for (const current of ['prod', 'added']) {
+  test(`lists and selects a context that was just added (current-context: ${current})`, async (t) => {
+    const window = await openWindow(t);
+    await window.client.request(stateRequests.sets);
+    await useContext(current, 'added');
+    await assert.rejects(window.selectContext('none'), { code: 'cancelled' });
+    const [, ...listed] = fake.texts('pick').join().split('\n');
+    assert.deepEqual(listed, ['prod', 'dev', 'test', 'added'], "the window's context comes first");
+    await window.selectContext('added');
+    assert.deepEqual(await window.selection(), ['added']);
+    assert.equal(window.reset.mock.callCount(), 1);
+  });
+}

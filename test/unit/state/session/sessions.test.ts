@@ -301,7 +301,8 @@ test("lists new contexts without Refresh if the window's own context is unchange
     text.replace('"contexts":[', '"contexts":[{"name":"new","context":{"cluster":"c","user":"u"}},'),
   );
   const names = async (): Promise<string> => (await sessions.contexts()).map(({ name }) => name).join();
-  await noticed('the new context', async () => (await names()).includes('new'));
+  const opens = async () => (await sessions.openForCluster({ context: 'new' }).catch(() => false)) !== false;
+  await noticed('the new context', opens);
   assert.equal(await names(), 'new,default,other');
   assert.deepEqual([sessions.state.isOutdated, sessions.current], [false, first]);
 });

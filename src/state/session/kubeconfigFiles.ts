@@ -74,6 +74,7 @@ export class KubeconfigFiles {
 
   /** Returns whether a file was created, changed, replaced or removed since the last check or `load`. */
   async haveChanged(): Promise<boolean> {
+    if (!this.#modified) return false;
     const [before, now] = await Promise.all([this.#modified, this.#paths().then(modifiedAt)]);
     this.#modified = Promise.resolve(now);
     return before !== now;

@@ -197,6 +197,8 @@ export class Sessions implements Disposable {
 
   /** Returns or creates the window's session. @throws UserError like `loadKubeconfig` and `target` */
   async openCurrent(): Promise<Session> {
+    // Nothing polls the files while no watch runs.
+    if (await this.#files.haveChanged()) await this.#followKubeconfig();
     const session = await this.openCurrentWithoutSignIn();
     session.allowSignIn();
     return session;
@@ -365,18 +367,21 @@ export class Sessions implements Disposable {
     this.#changedKubeconfig = undefined;
   }
 
-  /**
-   * Applies kubeconfig changes automatically until a cluster has responded.
-   * After that, the user must run *Refresh* to apply changes that affect a session, so the view never
-   * switches clusters unexpectedly. A new namespace, or new credentials for the same user, apply at once.
-   */
   async #pollKubeconfig(): Promise<void> {
     this.#nextKubeconfigCheck?.dispose();
     const haveChanged = await this.#files.haveChanged();
     this.#nextKubeconfigCheck?.dispose();
     if (!this.#isVisible && this.state.watch.type === 'idle') return;
     this.#nextKubeconfigCheck = this.#deps.clock.after(KUBECONFIG_POLL_MS, () => void this.#pollKubeconfig());
-    if (!haveChanged) return;
+    if (haveChanged) await this.#followKubeconfig();
+  }
+
+  /**
+   * Applies kubeconfig changes automatically until a cluster has responded.
+   * After that, the user must run *Refresh* to apply changes that affect a session, so the view never
+   * switches clusters unexpectedly. A new namespace, or new credentials for the same user, apply at once.
+   */
+  async #followKubeconfig(): Promise<void> {
     if (this.current?.hasAnswered) return this.#reviewChangedKubeconfig();
     this.#forgetKubeconfig();
     await this.#select().catch(() => undefined); // `state.error` reports the error.

@@ -393,3 +393,24 @@ test("doesn't open or start a session for a followed manifest", async () => {
   sessions.setFollowed(true);
   assert.equal(session.isRunning, false);
 });
+
+for (const [earlier, use] of Object.entries({
+  'a scaffold has read': () => sessions.contexts(),
+  'a lookup has loaded': () => sessions.contextsWithPlugin(),
+  'a failed command has used': () => sessions.openCurrent(),
+})) {
+  test(`without a visible view, a command uses the kubeconfig that has replaced the one ${earlier}`, async () => {
+    await sessions.configure(await write('a', A));
+    await use();
+    await write('a', B);
+    assert.deepEqual(await serverOf(), [B, B]);
+  });
+}
+
+test('without a visible view, a command offers Refresh instead of leaving a cluster that has responded', async () => {
+  await sessions.configure(await write('a', A));
+  (await sessions.openCurrent()).hasAnswered = true;
+  await write('a', B);
+  assert.deepEqual(await serverOf(), [A, A]);
+  assert.equal(sessions.state.isOutdated, true);
+});

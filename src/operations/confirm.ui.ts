@@ -51,7 +51,7 @@ export interface Question {
   /** The text that the user must type in a protected context. Defaults to the set or the context. */
   readonly name?: string;
   /** A line below the summary. It must say something about this case, not about the command. */
-  readonly detail?: string;
+  readonly detail?: string | ((plan: Plan, cluster: ClusterRef) => string | undefined);
   /** The objects that the user has selected. If the question only counts them, the text names them. */
   readonly selection?: Parameters<typeof withSelection>[1];
   /** Returns the fields and objects that the question already names. */
@@ -255,6 +255,10 @@ function questionText({ question, plan, cluster }: Proposal): string {
   return question.message(describePlace(plan, cluster.label), plan);
 }
 
+function detailText({ question: { detail }, plan, cluster }: Proposal): string | undefined {
+  return typeof detail === 'function' ? detail(plan, cluster) : detail;
+}
+
 /** Offers to open the resource of an operator, and throws. */
 function refuse({ code, message, objects: [set] = [] }: DescribedRisk, cluster: ClusterRef): never {
   if (code !== 'managed' || !set)
@@ -271,7 +275,7 @@ function refuse({ code, message, objects: [set] = [] }: DescribedRisk, cluster: 
 async function askForConfirmation(deps: ConfirmDeps, proposal: Proposal): Promise<void> {
   const { question, plan, cluster, news } = proposal;
   const message = dialogTitle(questionText(proposal), plan);
-  const lines = dialogText(plan, { news, note: question.detail, known: question.known?.(plan) });
+  const lines = dialogText(plan, { news, note: detailText(proposal), known: question.known?.(plan) });
   const detail = withSelection(lines, question.selection ?? []);
   const showPlan = vscode.l10n.t('Show Plan');
   // Enter chooses the first button. It confirms only what kubectl would do, and nothing dangerous.
@@ -340,7 +344,10 @@ async function openPlan({ differences, settings }: ConfirmDeps, proposal: Propos
   ]);
   const title = dialogTitle(questionText(proposal), plan);
   const hint = vscode.l10n.t('Nothing has changed yet. Close this editor to return to the dialog.');
-  const header = [title, locationText(proposal), question.detail ?? [], hint].flat().map(visible).join('\n');
+  const header = [title, locationText(proposal), detailText(proposal) ?? [], hint]
+    .flat()
+    .map(visible)
+    .join('\n');
   await question.showDiff?.();
   await differences.showText(vscode.l10n.t('Plan'), `${header}\n\n${text}`, {
     isBeside: question.showDiff !== undefined,

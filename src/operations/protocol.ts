@@ -42,9 +42,16 @@ export const planRequests = {
   readCounts: request<{ set: SetRef }, PodCounts>('set/counts'),
 };
 
-export interface Deletion {
+export interface DeletedObjects {
   readonly cluster: ClusterRef;
   readonly objects: readonly ObjectRef[];
+}
+
+export function deletedObjects(cluster: ClusterRef, { effects }: Plan): DeletedObjects {
+  return { cluster, objects: effects.filter(({ action }) => action === 'delete') };
+}
+
+export interface Deletion extends DeletedObjects {
   /** False after a failure or cancellation. Some of the objects may still exist then. */
   readonly isComplete: boolean;
 }

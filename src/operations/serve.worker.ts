@@ -21,7 +21,14 @@ import { present } from '../views/text/present.ts';
 import { SessionEvictionWatches } from './nodes/evictionWatches.worker.ts';
 import type { Operation } from './operation.ts';
 import { makePlan } from './planners.worker.ts';
-import { deletionEnded, planProgress, type PlanRequest, planRequests, type RunRequest } from './protocol.ts';
+import {
+  deletedObjects,
+  deletionEnded,
+  planProgress,
+  type PlanRequest,
+  planRequests,
+  type RunRequest,
+} from './protocol.ts';
 import { readCounts } from './scale/readCounts.worker.ts';
 import { savedSetChanged } from './volumes/protocol.ts';
 
@@ -117,10 +124,8 @@ async function runIfConfirmed(
     isComplete = result.done === plan.steps.length;
     return result;
   } finally {
-    if (operation.type === 'delete') {
-      const objects = plan.effects.filter(({ action }) => action === 'delete');
-      router.notify(deletionEnded, { cluster: clusterRef(store), objects, isComplete });
-    }
+    if (operation.type === 'delete')
+      router.notify(deletionEnded, { ...deletedObjects(clusterRef(store), plan), isComplete });
     for (const disposable of [...keepAlives, watches]) disposable.dispose();
   }
 }

@@ -107,6 +107,11 @@ journey(
     await window.inline(names, 'Stop Port Forward', view);
     await window.row(names, view).waitFor({ state: 'detached' });
 
+    // A deletion stops forwards even if it keeps the pods, and says so.
+    await window.menu('web', 'Delete Workload');
+    await window.choose('Delete Without Pods');
+    assert.match((await window.dialog('Cancel')).detail, new RegExp(`local ports .*${parseInt(all)}.* stop`));
+
     // In a protected context, they wait for a click.
     const status = (text: string) => window.page.locator('.statusbar-item', { hasText: text });
     await status('2 port forwards').waitFor();

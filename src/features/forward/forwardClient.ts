@@ -5,7 +5,7 @@ import type { Log } from '../../base/log.ts';
 import { sentence } from '../../base/text.ts';
 import { visible } from '../../base/visible.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import { type Deletion, deletionEnded } from '../../operations/protocol.ts';
+import { type DeletedObjects, type Deletion, deletionEnded } from '../../operations/protocol.ts';
 import { rowsChanged } from '../../views/protocol.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
 import { type ConnectByName, nameRequests, type StartedByName } from './byName/protocol.ts';
@@ -117,15 +117,15 @@ export class ForwardClient {
     await this.#worker.request(forwardRequests.stopForward, { id });
   }
 
+  /** Returns the local ports of the forwards that will stop after a deletion, in ascending order. */
+  portsStoppedBy(deletion: DeletedObjects): readonly number[] {
+    const forwards = [...this.wanted.values()].filter((forward) => isAffected(forward, deletion));
+    return forwards.flatMap(localPortsOf).sort((a, b) => a - b);
+  }
+
   async #stopIfDeleted(id: string, forward: StartForward, deletion: Deletion): Promise<void> {
-    const { cluster, objects, isComplete } = deletion;
-    const { kind, namespace, name } = workloadOf(forward);
-    if (forward.identity.clusterId !== cluster.clusterId) return;
-    const isAffected = objects.some(
-      (object) => object.kind === kind && object.namespace === namespace && object.name === name,
-    );
-    if (!isAffected) return;
-    if (!isComplete) {
+    if (!isAffected(forward, deletion)) return;
+    if (!deletion.isComplete) {
       const hasWorkload = await this.#worker.request(forwardRequests.hasWorkload, forward);
       if (hasWorkload) return;
     }
@@ -236,6 +236,14 @@ export class ForwardClient {
     if (isStillWanted) this.#remember(forward, row);
     else await this.#worker.request(forwardRequests.stopForward, { id: row.id });
   }
+}
+
+function isAffected(forward: StartForward, { cluster, objects }: DeletedObjects): boolean {
+  const { kind, namespace, name } = workloadOf(forward);
+  return (
+    forward.identity.clusterId === cluster.clusterId &&
+    objects.some((object) => object.kind === kind && object.namespace === namespace && object.name === name)
+  );
 }
 
 /** Returns the local port of a forward, or those of all pods if it leads to a set. */

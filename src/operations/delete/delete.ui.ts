@@ -6,6 +6,7 @@ import { rowsOf } from '../../host/selection.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { isAmong, kindsText } from '../../plans/dialog/effectsText.ts';
 import { hasRisk, losesData } from '../../plans/dialog/planText.ts';
+import { namesText } from '../../plans/model/changeText.ts';
 import { type ObjectRef, stepObjects } from '../../plans/model/refs.ts';
 import type { Plan } from '../../plans/plan.ts';
 import { type ClusterRef, shortName } from '../../state/objects/refs.ts';
@@ -13,10 +14,15 @@ import { findTarget, sourcesText, type TargetDeps } from '../../targets/findTarg
 import { openManifests } from '../apply/manifestDocument.ui.ts';
 import { commonTarget, type ConfirmDeps, confirmPlan, type Decision, type Question } from '../confirm.ui.ts';
 import type { OperationOf } from '../operation.ts';
+import { type DeletedObjects, deletedObjects } from '../protocol.ts';
+
+interface DeleteDeps extends ConfirmDeps {
+  readonly forwards: { portsStoppedBy(deletion: DeletedObjects): readonly number[] };
+}
 
 /** *Delete Manifest Objects* sends all its requests, and then waits until all are gone. */
 export async function deleteManifest(
-  deps: ConfirmDeps & TargetDeps,
+  deps: DeleteDeps & TargetDeps,
   ...args: readonly unknown[]
 ): Promise<void> {
   const title = vscode.l10n.t('Delete Manifest Objects');
@@ -27,7 +33,7 @@ export async function deleteManifest(
 }
 
 /** Deletes the selected sets and retained claims. The user can keep a set's claims or pods. */
-export async function deleteRows(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
+export async function deleteRows(deps: DeleteDeps, ...args: readonly unknown[]): Promise<void> {
   const rows = rowsOf(args[0], args[1]);
   const claims = rows.flatMap((row) =>
     row.type === 'claim' && row.retained !== undefined
@@ -71,7 +77,7 @@ interface DeletionOptions extends Pick<Question, 'selection' | 'name'> {
 }
 
 async function deleteObjects(
-  deps: ConfirmDeps,
+  deps: DeleteDeps,
   target: ClusterRef,
   wanted: Pick<OperationOf<'delete'>, 'objects' | 'namespace'>,
   { pods = 'delete', selection = [], name, sources }: DeletionOptions,
@@ -92,6 +98,7 @@ async function deleteObjects(
       sources === undefined
         ? vscode.l10n.t('Delete {0} in {1}?', what(plan), place)
         : vscode.l10n.t('Delete {0} of {1} in {2}?', what(plan), sources, place),
+    detail: (plan, cluster) => forwardsText(deps.forwards.portsStoppedBy(deletedObjects(cluster, plan))),
     known: (plan) => ({ deleted: [mainObject(selected(plan)) ?? []].flat() }),
   } satisfies Partial<Question>;
   const all: Question = {
@@ -126,6 +133,14 @@ async function deleteObjects(
       shortName(target),
     ),
   });
+}
+
+function forwardsText(ports: readonly number[]): string | undefined {
+  if (ports.length === 0) return undefined;
+  const list = namesText(ports.map(String), 3);
+  return ports.length === 1
+    ? vscode.l10n.t('Your port forward on local port {0} stops.', list)
+    : vscode.l10n.t('Your port forwards on local ports {0} stop.', list);
 }
 
 /** Returns the only object, or the namespace that contains all others. */

@@ -3,6 +3,7 @@ import type { Operation } from '../../../src/operations/operation.ts';
 import type { TestWorker } from '../../support/worker.ts';
 import { UserError } from '../../../src/base/errors.ts';
 import type { applyManifest } from '../../../src/operations/apply/applyManifest.ui.ts';
+import type { deleteManifest } from '../../../src/operations/delete/delete.ui.ts';
 import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { planRequests } from '../../../src/operations/protocol.ts';
 import { savedSetChanged } from '../../../src/operations/volumes/protocol.ts';
@@ -13,7 +14,7 @@ import { untilPlannable } from '../controllers.ts';
 import type { Plan, RunResult } from '../../../src/plans/plan.ts';
 
 /** Apply Manifest uses the dependencies of all other operations. */
-type Deps = Parameters<typeof applyManifest>[0];
+type Deps = Parameters<typeof applyManifest>[0] & Parameters<typeof deleteManifest>[0];
 
 type Token = Parameters<TestWorker['client']['request']>[2];
 
@@ -73,6 +74,7 @@ export function commandDeps(
       showText: (_name: string, text: string) => Promise.resolve(void (planText = text)),
     },
     choices: { chartsWith: () => [] },
+    forwards: worker.forwards,
     overlays: { choose: () => Promise.resolve([]) },
     savedSets: savedSetsOf(worker),
     views: { openSets: () => Promise.resolve() },

@@ -134,6 +134,18 @@ test('stops all forwards of a deleted workload, even if stopping one fails', asy
   await until('no forward is left', () => forwards.wanted.size === 0);
 });
 
+test('names the ports that a deletion stops, but none of another cluster or workload', async (t) => {
+  const { client, forwards } = started();
+  t.after(() => client.dispose());
+  await forwards.start(forwardOn(1));
+  forwards.postpone(new Map([['paused', { ...forwardOn(2), memberPorts: { 0: 2, 1: 3 } }]]));
+  const { identity: cluster } = forwardOn(1);
+  const set = { ...workloadOf(forwardOn(1)), apiVersion: 'apps/v1' };
+  assert.deepEqual(forwards.portsStoppedBy({ cluster, objects: [set] }), [1, 2, 3]);
+  assert.deepEqual(forwards.portsStoppedBy({ cluster, objects: [{ ...set, name: 'other' }] }), []);
+  assert.deepEqual(forwards.portsStoppedBy({ cluster: { ...cluster, clusterId: 'b' }, objects: [set] }), []);
+});
+
 test('reports a request that was interrupted because the worker stopped', async () => {
   const { client, threads } = started();
   await client.show('sets', true);

@@ -50,6 +50,8 @@ interface Responses {
   /** The results of the first runs. Later runs succeed. */
   readonly results?: readonly RunResult[];
   readonly isProtected?: boolean;
+  /** The local ports of the forwards that a deletion stops. */
+  readonly forwardedPorts?: readonly number[];
   /** The identity of the cluster in which the plans are made. */
   readonly clusterId?: string;
   /** Responds to all other requests. */
@@ -61,6 +63,7 @@ export function fakePlanner({
   plan = () => planWith(),
   results = [],
   isProtected = false,
+  forwardedPorts = [],
   clusterId,
   other,
 }: Responses = {}) {
@@ -93,6 +96,7 @@ export function fakePlanner({
   const opened: string[] = [];
   const services = {
     worker: { request, on: () => ({ dispose: () => undefined }) },
+    forwards: { portsStoppedBy: () => forwardedPorts },
     settings: { cluster: { kubeconfig: [] } } as unknown as Settings,
     differences: { showText: (_title: string, text: string) => Promise.resolve(void opened.push(text)) },
   };

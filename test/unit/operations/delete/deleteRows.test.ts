@@ -70,3 +70,18 @@ test('names the selected set and claim by UID, so that their successors stay', a
   await deleteRows(deps, rows[0], rows);
   assert.partialDeepStrictEqual(planned, [{ objects: [{ uid: 'db' }, { uid: 'claim-uid' }] }]);
 });
+
+test('each kind of deletion names the port forwards that it stops', async () => {
+  for (const kind of ['Delete, Keep Claims', 'Delete with Data', 'Delete Without Pods']) {
+    for (const [forwardedPorts, expected] of [
+      [[], /^(?![^]*forward)/],
+      [[8080], /Your port forward on local port 8080 stops\./],
+      [[8080, 8081], /Your port forwards on local ports 8080, 8081 stop\./],
+    ] as const) {
+      const { deps } = fakePlanner({ plan: () => planWith({ kept, effects }), forwardedPorts });
+      fake.reset(kind);
+      await assert.rejects(deleteRows(deps, { row: { type: 'statefulset', set } }), { code: 'cancelled' });
+      assert.match(fake.texts('dialog').join(), expected);
+    }
+  }
+});

@@ -126,7 +126,7 @@ function registerFeatures(context: vscode.ExtensionContext, register: Register, 
   const unclosedVolumes = new UnclosedVolumes(workspaceState);
   const files = once(async () => {
     const { FilesView } = await import('./features/files/filesView.ui.ts');
-    return register(new FilesView(worker, unclosedVolumes));
+    return register(new FilesView({ worker, unclosedVolumes, clock: systemClock, log }));
   });
   return { editor, views, liveEdits, unclosedVolumes, files };
 }

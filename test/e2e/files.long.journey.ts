@@ -202,6 +202,16 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.type('999');
   await confirm('Start', 'again');
   await window.until('server.conf', '12 bytes', 120_000, 'Files');
+
+  // The view recovers from an outage without a click, and closes a volume that is deleted.
+  await cluster.killApiServer();
+  await window.command('kubesets.refreshFiles');
+  await window.row('Browse Files Again', 'Files').waitFor();
+  await cluster.startApiServer();
+  await window.until('server.conf', '12 bytes', 60_000, 'Files');
+  await cluster.must(['delete', 'pvc', 'data-db-0', '-n', namespace, '--wait=false']);
+  await window.toast('Closed data-db-0');
+  await window.row('data-db-0', 'Files').waitFor({ state: 'detached' });
 }
 
 if (skip) test(title, { skip });

@@ -1,16 +1,16 @@
 import * as vscode from 'vscode';
-import { DisposableStore } from '../../base/disposable.ts';
-import { UserError, withRemedy } from '../../base/errors.ts';
+import { type Disposable, DisposableStore } from '../../base/disposable.ts';
+import { hasCode, UserError, withRemedy } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
 import { memo } from '../../base/memo.ts';
-import { systemClock } from '../../base/timers.ts';
+import type { Clock } from '../../base/timers.ts';
 import { escapeLinks, visibleLine } from '../../base/visible.ts';
 import { delay } from '../../base/waiting.ts';
 import { compareNames } from '../../domain/names.ts';
 import { filesScheme, filesViewId } from '../../host/contributions.ts';
 import { parseDocumentUri } from '../../host/documentUri.ts';
-import { withPlainErrors } from '../../host/errors.ts';
-import { withViewProgress } from '../../host/notify.ts';
+import { showError, withPlainErrors } from '../../host/errors.ts';
+import { notify, withViewProgress } from '../../host/notify.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { closedError, keyOf, type OpenVolume, uriOf, VolumeFileSystem } from './fileSystem.ui.ts';
 import { sizeText, volumeLabel } from './fileText.ts';
@@ -32,6 +32,8 @@ interface Note {
   readonly note: string;
   readonly icon: string;
   readonly command?: vscode.Command;
+  /** Set for errors. True if the error may end when the server answers again. */
+  readonly isOutage?: boolean;
 }
 
 type Node = FileNode | Note;
@@ -39,11 +41,23 @@ type Node = FileNode | Note;
 /** The rows of a folder, and the latest attempt to read them. */
 interface Folder {
   rows?: Node[];
+  /** True from a read that has failed in an outage until the next one is due. */
+  hasOutage?: boolean;
   read?: { readonly token: vscode.CancellationToken; readonly done: Thenable<void> };
 }
 
 /** How long (ms) to wait for folder sizes, so that rows rarely move after they have appeared. */
 const SIZES_WAIT = 2_000;
+
+/** The interval (ms) between checks of the open volumes, while the view is visible. */
+const CHECK_INTERVAL = 5_000;
+
+interface Deps {
+  readonly worker: WorkerClient;
+  readonly unclosedVolumes: UnclosedVolumes;
+  readonly clock: Clock;
+  readonly log: vscode.LogOutputChannel;
+}
 
 /** The Files view, which appears while a volume is open. It lists the largest entries first. */
 export class FilesView extends DisposableStore implements vscode.TreeDataProvider<Node> {
@@ -52,6 +66,9 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
   readonly #volumes = new Map<string, OpenVolume>();
   readonly #unclosed: UnclosedVolumes;
   readonly #worker: WorkerClient;
+  readonly #clock: Clock;
+  readonly #log: vscode.LogOutputChannel;
+  #nextCheck: Disposable | undefined;
   readonly #view: vscode.TreeView<Node>;
   /** The folders that have been shown, by volume and path. */
   readonly #folders = new WeakMap<OpenVolume, Map<string, Folder>>();
@@ -60,10 +77,12 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
   readonly #changed = this.add(new vscode.EventEmitter<Node | undefined>());
   readonly onDidChangeTreeData = this.#changed.event;
 
-  constructor(worker: WorkerClient, unclosed: UnclosedVolumes) {
+  constructor({ worker, unclosedVolumes, clock, log }: Deps) {
     super();
     this.#worker = worker;
-    this.#unclosed = unclosed;
+    this.#unclosed = unclosedVolumes;
+    this.#clock = clock;
+    this.#log = log;
     this.#fileSystem = new VolumeFileSystem(worker, this.#volumes);
     this.add(
       vscode.workspace.registerFileSystemProvider(filesScheme, this.#fileSystem, { isCaseSensitive: true }),
@@ -72,12 +91,50 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
     this.#view = this.add(
       vscode.window.createTreeView(filesViewId, { treeDataProvider: this, canSelectMany: true }),
     );
+    this.add(this.#view.onDidChangeVisibility(() => this.#checkLater()));
+    this.add({ dispose: () => this.#nextCheck?.dispose() });
+    this.#checkLater();
     this.add(
       vscode.workspace.onDidChangeConfiguration((event) => {
         if (this.#volumes.size === 0 || !event.affectsConfiguration('kubesets.readOnlyContexts')) return;
         void withPlainErrors(() => this.#updateAccess());
       }),
     );
+  }
+
+  #checkLater(): void {
+    this.#nextCheck?.dispose();
+    if (!this.#view.visible) return;
+    this.#nextCheck = this.#clock.after(CHECK_INTERVAL, () => {
+      const checks = [...this.#volumes.values()].map((open) =>
+        this.#check(open).catch((error: unknown) => void showError(error, this.#log)),
+      );
+      void Promise.all(checks).then(() => this.#checkLater());
+    });
+  }
+
+  /** Closes a volume that was deleted. Otherwise, reads the folders again that have failed in an outage. */
+  async #check(open: OpenVolume): Promise<void> {
+    if (open.isBlocked || !this.#worker.running) return;
+    const presence = await this.#worker.request(fileRequests.presence, open.volume);
+    if (this.#volumes.get(keyOf(open.volume)) !== open) return;
+    if (presence === 'gone') {
+      const label = volumeLabel(open.volume);
+      void notify(
+        'information',
+        vscode.l10n.t('Closed {0} in the Files view, because it was deleted.', label),
+      );
+      return this.close(open);
+    }
+    const folders = [...(this.#folders.get(open)?.values() ?? [])];
+    if (presence === 'unknown') {
+      for (const folder of folders) folder.hasOutage = folder.rows?.some((row) => 'isOutage' in row);
+      return;
+    }
+    const failed = folders.filter(({ hasOutage }) => hasOutage);
+    for (const folder of failed)
+      Object.assign(folder, { read: undefined, hasOutage: false } satisfies Folder);
+    if (failed.length > 0) this.#changed.fire(undefined);
   }
 
   /** Blocks the volumes of read-only contexts, and refreshes the view. */
@@ -168,6 +225,7 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
       if (token.isCancellationRequested) return;
       const hasChanged = folder.rows !== undefined && !isSameJson(folder.rows, rows);
       folder.rows = rows;
+      folder.hasOutage = rows.some((row) => 'note' in row && row.isOutage);
       if (hasChanged) this.#changed.fire(undefined);
     };
     const location = { volume: parent.open.volume, path: parent.path };
@@ -179,7 +237,7 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
     const measuring = entries.some(({ type }) => type === 'folder')
       ? this.#worker.request(fileRequests.folderSizes, location, token).catch(noteOf)
       : Promise.resolve([]);
-    const sizes = await Promise.race([measuring, delay(systemClock, SIZES_WAIT)]);
+    const sizes = await Promise.race([measuring, delay(this.#clock, SIZES_WAIT)]);
     show(
       rowsIn(parent, entries, sizes ?? { note: vscode.l10n.t('Measuring folders…'), icon: 'loading~spin' }),
     );
@@ -211,7 +269,9 @@ function rowsIn(parent: FileNode, entries: readonly Entry[], sizes: readonly Fol
 
 function noteOf(error: unknown): Note {
   if (!(error instanceof UserError)) throw error;
-  return { note: visibleLine(withRemedy(error)), icon: 'warning' };
+  // A timeout can also mean hung storage, where each read would leave another process behind.
+  const isOutage = hasCode(error, 'unreachable', 'server', 'busy', 'credentials', 'unauthorized');
+  return { note: visibleLine(withRemedy(error)), icon: 'warning', isOutage };
 }
 
 function retryNote(volume: Volume): Note {

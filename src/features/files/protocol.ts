@@ -52,6 +52,9 @@ export type Reachability =
   | ({ readonly type: 'needsDebugger' } & PodContainer)
   | { readonly type: 'needsHelper' };
 
+/** Whether a volume's claim or pod still exists. It is `unknown` without an answer from the server. */
+export type Presence = 'exists' | 'gone' | 'unknown';
+
 /** The facts that users need before they copy or change files. */
 export interface VolumeUse {
   /** A container that uses the volume, or can start at any time. */
@@ -95,6 +98,8 @@ export const fileRequests = {
   volumesOfPod: request<PodRef, readonly Volume[]>('files/volumesOfPod'),
   /** Returns the same volume of the other ordinals or nodes. */
   siblings: request<Volume, readonly Volume[]>('files/siblings'),
+  /** For polls: never opens a session or a login page. */
+  presence: request<Volume, Presence>('files/presence'),
   reach: request<Volume, Reachability>('files/reach'),
   use: request<Volume, VolumeUse>('files/use'),
   /** Fails if no running container can write to the volume. */

@@ -24,7 +24,7 @@ import {
 } from './remoteFiles.worker.ts';
 import type { Access } from './runScript.worker.ts';
 import type { OnProgress } from './transfers.worker.ts';
-import { findSiblings, type Scope, volumeOfClaim, volumesOfPod } from './volumes.worker.ts';
+import { findSiblings, presenceOf, type Scope, volumeOfClaim, volumesOfPod } from './volumes.worker.ts';
 
 const PROGRESS_INTERVAL = 200;
 
@@ -51,6 +51,10 @@ export function serveFiles(services: ViewServices): void {
   }
 
   router.on(fileRequests.readOnlyContexts, () => sessions.readOnlyContexts());
+  router.on(fileRequests.presence, async (volume, signal) => {
+    const session = sessions.findForCluster(volume);
+    return session ? presenceOf({ client: session.client, signal }, volume) : 'unknown';
+  });
   on(fileRequests.claim, volumeOfClaim);
   on(fileRequests.volumesOfPod, volumesOfPod);
   on(fileRequests.siblings, findSiblings);

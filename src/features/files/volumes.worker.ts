@@ -9,7 +9,7 @@ import { claimsOfPod } from '../../state/needs/claims.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { podsWithClaims } from '../../state/session/claimUsers.ts';
 import { readSamePod } from '../../state/session/stream.ts';
-import type { Volume } from './protocol.ts';
+import type { Presence, Volume } from './protocol.ts';
 
 /** The connection of one request. */
 export interface Scope {
@@ -32,6 +32,17 @@ export async function readClaim(
     message: l10n.t('Claim {0} no longer exists.', name),
     remedy: l10n.t('If it was re-created, run Browse Files on the new claim.'),
   });
+}
+
+export async function presenceOf(scope: Scope, volume: Volume): Promise<Presence> {
+  try {
+    if (volume.podVolume === undefined) await readClaim(scope, volume);
+    else await readSamePod(scope.client, volume, scope.signal);
+    return 'exists';
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return error.code === 'not-found' ? 'gone' : 'unknown';
+  }
 }
 
 export async function volumeOfClaim(scope: Scope, claim: ClaimName): Promise<Volume> {

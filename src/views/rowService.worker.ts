@@ -154,7 +154,8 @@ export class RowService implements Disposable {
     return {
       view: this.#session.store,
       namespaces: this.#session.namespaces,
-      now: this.#clock.date(),
+      // Otherwise, a pod whose progress we can't see would seem to be stuck.
+      now: this.#session.interruptedAt ?? this.#clock.date(),
       recreatedIn: (key) => this.#recreations.duration(key),
       problem: (what, namespace) => this.#session.denied(what, namespace),
       polled: () => this.#session.polled,
@@ -210,6 +211,8 @@ export class RowService implements Disposable {
       },
     };
     const rows = this.#rowsBelow(view, key, sources);
+    // The time stands still, so no deadline would ever pass.
+    if (this.#session.interruptedAt !== undefined) until = Infinity;
     const jsonOf = (row: Row): string => memo(this.#jsonByRow, row, () => JSON.stringify(row));
     const shown = {
       rows: new Map(rows.map((row) => [rowId(row), jsonOf(row)])),
@@ -363,12 +366,12 @@ const RESOURCES: readonly ResourceName[] = [...setResources, 'pods', 'persistent
 
 /** Returns a text that changes when a list completes or is denied, which can affect every row. */
 export function listingState(session: Session): string {
-  const { namespaces, polled } = session;
+  const { namespaces, polled, interruptedAt } = session;
   const lists = RESOURCES.map((what) => [
     session.denied(what, undefined),
     (namespaces ?? [undefined]).map((namespace) => session.unlisted(what, namespace)),
   ]);
-  return JSON.stringify([namespaces, polled, lists]);
+  return JSON.stringify([namespaces, polled, interruptedAt, lists]);
 }
 
 function difference(

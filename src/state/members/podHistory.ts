@@ -7,6 +7,8 @@ interface PodVersion {
   readonly resourceVersion: string;
   /** When the Ready condition last changed. */
   readonly transition: number | undefined;
+  /** The status of that condition. It can change twice within a second. */
+  readonly status: string | undefined;
   /** True if the pod was Ready on a failed node. */
   readonly isStranded: boolean;
 }
@@ -106,10 +108,12 @@ export interface PodPhase {
 
 function versionOf({ pod, node }: PodPhase): PodVersion {
   const { uid, resourceVersion } = pod.meta;
+  const ready = pod.conditions.find(({ type }) => type === 'Ready');
   return {
     uid,
     resourceVersion,
-    transition: pod.conditions.find(({ type }) => type === 'Ready')?.since,
+    transition: ready?.since,
+    status: ready?.status,
     isStranded: strandedSince(pod, node) !== undefined,
   };
 }
@@ -117,15 +121,20 @@ function versionOf({ pod, node }: PodPhase): PodVersion {
 function appendChange(track: Track, current: PodPhase, now: number): void {
   const { pod, state } = current;
   const previous = track.phases.at(-1)?.state;
-  const { transition = now } = versionOf(current);
-  const hasFlipped = transition !== (track.pod?.transition ?? transition);
-  const isLate = hasFlipped && state !== 'terminating' && now - transition > LATE_AFTER_MS;
+  const { transition = now, status } = versionOf(current);
+  const { transition: before, status: statusBefore }: Partial<PodVersion> = track.pod ?? {};
+  const hasNewTime = transition !== before;
+  const hasFlipped = hasNewTime && before !== undefined;
+  const isLate = hasNewTime && state !== 'terminating' && now - transition > LATE_AFTER_MS;
   const since =
     sinceNodeChange(track, current, now) ?? estimateStateStart(pod, state, isLate ? transition : now);
   const isMissed = track.isPaused
     ? hasFlipped || state !== previous
     : hasFlipped && previous === 'ready' && state === 'ready';
   if (isMissed) appendGap(track, since);
+  // A resumed watch replays old events. Those without a timestamp were dated by their arrival.
+  if (hasFlipped || status !== statusBefore)
+    track.phases = track.phases.filter((phase) => phase.since < since + ROUNDING_MS);
   append(track, { state, since, ...locationOf(pod) });
 }
 

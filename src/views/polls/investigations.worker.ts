@@ -65,6 +65,7 @@ type SuspectTarget = Suspect & Target;
  * all other watches combined.
  */
 export class Investigations extends DisposableStore implements RowPoll {
+  readonly #session: PollContext['session'];
   readonly #poller: Poller<SuspectTarget>;
   /** The suspects below each expanded row, cached because it can have thousands of children. */
   readonly #suspects = new WeakMap<ExpandedRow, readonly Suspect[]>();
@@ -72,6 +73,7 @@ export class Investigations extends DisposableStore implements RowPoll {
   constructor(context: PollContext) {
     super();
     const { session, clock, log } = context;
+    this.#session = session;
     this.#poller = this.add(
       new Poller<SuspectTarget>(context, {
         name: 'Investigation',
@@ -106,6 +108,8 @@ export class Investigations extends DisposableStore implements RowPoll {
   }
 
   #investigate(all: readonly Suspect[]): void {
+    // Failed reads would replace the last known causes.
+    if (this.#session.interruptedAt !== undefined) return this.#poller.want([]);
     const suspects = all.toSorted((a, b) => Number(!a.isUrgent) - Number(!b.isUrgent) || a.delay - b.delay);
     const targets = new Map<string, SuspectTarget>();
     for (const suspect of suspects) {

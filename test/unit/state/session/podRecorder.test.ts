@@ -95,3 +95,29 @@ test("shows the outages of a node, even if its pod doesn't change", () => {
     );
   }
 });
+
+test('dates the events that a resumed watch replays by the Ready condition, not by their arrival', () => {
+  const notReady = { conditions: [{ type: 'Ready', status: 'False', lastTransitionTime: ago(-5) }] };
+  for (const [events, expected] of [
+    [[{ node: '' }, { phase: 'Pending' }, { readyFor: -5 }], 'ready 5'],
+    [[{ node: '' }, { phase: 'Pending', status: notReady }, { readyFor: -5 }], 'ready 5'],
+    [[{ node: '' }, { phase: 'Pending' }, { readyFor: -12 }], 'ready 12'],
+    [[{ node: '' }, { phase: 'Pending' }, { ready: false, status: notReady }], 'notReady 5'],
+  ] as const) {
+    const store = new Store('ctx');
+    const clock = new FakeClock();
+    const { history } = new PodRecorder(store, clock);
+    store.apply('sets', 'statefulsets', { type: 'replace', objects: [db] });
+    const read = () => timelines(db, { view: store, now: clock.date() }, history)[0]?.phases.at(-1);
+    clock.advance(NOW);
+    read();
+    clock.advance(30_000);
+    for (const [i, options] of events.entries()) {
+      const next = pod('db-0', db, { uid: 'second', created: -5, ...options });
+      const object = { ...next, meta: { ...next.meta, resourceVersion: String(i) } };
+      store.apply('pods', 'pods', { type: 'put', object });
+    }
+    const { state, since = 0 } = read() ?? {};
+    assert.equal(`${state} ${(since - NOW) / 1000}`, expected);
+  }
+});

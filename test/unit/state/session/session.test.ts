@@ -213,3 +213,43 @@ test('shows all namespaces again after a starting server denied access to them',
   await until('everything is listed', () => bench.session.state.watch.type === 'live');
   assert.equal(bench.pods().length, 2);
 });
+
+test('keeps the last known state of a starting pod during an outage, and catches up afterwards', async () => {
+  await using bench = new Bench();
+  const pod = {
+    metadata: {
+      uid: 'p',
+      name: 'web-0',
+      namespace: 'shop',
+      creationTimestamp: new Date(0).toISOString(),
+      ownerReferences: [{ kind: 'StatefulSet', name: 'web', uid: 's', controller: true }],
+    },
+    spec: { nodeName: 'n1', containers: [{ name: 'main' }] },
+    status: { phase: 'Pending' },
+  };
+  bench.answer = (resource, response) =>
+    resource === 'pods' &&
+    Boolean(response.end(JSON.stringify({ metadata: { resourceVersion: '1' }, items: [pod] })));
+  await bench.start();
+  const { session, server, clock } = bench;
+  await until('the watches', () => session.state.watch.type === 'live' && bench.podWatch !== undefined);
+  const before = bench.pods();
+
+  const { handle } = server;
+  const investigated: string[] = [];
+  let isDown = true;
+  server.handle = (request, response, url) => {
+    if (url.search.includes('involvedObject.uid')) investigated.push(url.search);
+    return isDown ? answerStatus(response, 503, 'ServiceUnavailable') : handle(request, response, url);
+  };
+  bench.podWatch?.destroy();
+  await until('the outage is noticed', () => session.state.watch.type === 'retrying');
+  await clock.advanceUntil('five minutes have passed', () => clock.now() > 300_000, 10_000);
+  assert.deepEqual(bench.pods(), before);
+  assert.deepEqual(investigated, []);
+  assert.equal(bench.rows.sources.now, 0, 'no limit for a starting pod can expire');
+
+  isDown = false;
+  await clock.advanceUntil('the pod is investigated', () => investigated.length > 0);
+  assert.equal(bench.rows.sources.now, clock.date());
+});

@@ -51,7 +51,7 @@ export class RandomTree {
   #write(folder: string, prefix: string, content: (path: string) => unknown): string {
     const name = `${prefix}${this.#count++}.yaml`;
     const path = posix.join(folder, name);
-    this.files[path] = toYaml(content(path) as object);
+    this.files[path] = toYaml(content(path));
     return name;
   }
 

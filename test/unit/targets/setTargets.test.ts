@@ -37,7 +37,7 @@ function open(files: Files, names: string[] = [], running = true) {
     ...deps,
     worker: { request, running },
     log: { error: assert.fail },
-  } as never);
+  });
   return {
     targets,
     change: (path: string) => onDisk.fire(uriOf(path)),

@@ -17,7 +17,9 @@ export async function filterLog({ podLogs }: Deps, arg?: unknown): Promise<void>
   const log = podLogs.find(arg);
   const filter = await askText({
     title: vscode.l10n.t('Filter Log'),
-    prompt: vscode.l10n.t('Text or /regular expression/. Start with ! to hide matching lines.'),
+    prompt: vscode.l10n.t(
+      'Text, or a regular expression such as /warn|error/i. Start with ! to hide matching lines.',
+    ),
     value: log.view.filter,
     validate: filterProblem,
   });

@@ -1,5 +1,3 @@
-import { once } from 'node:events';
-import { Worker } from 'node:worker_threads';
 import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
@@ -7,71 +5,15 @@ import { formatJsonLine } from '../../base/jsonLine.ts';
 import { type Clock, Throttle } from '../../base/timers.ts';
 import { cutLine } from '../../kube/api/lines.ts';
 import type { LogFile } from './logFile.worker.ts';
+import {
+  compileFilter,
+  Continuations,
+  type LineFilter,
+  type Searched,
+  type StoredLine,
+} from './logFilter.worker.ts';
 import { CONTINUED, type LogLine, parseLine } from './logLines.ts';
-import { filterProblem, latestLines, type LogPart, type LogView, parseFilter, SHOWN } from './logs.ts';
-
-/** The time limit (ms) for one call to `select`. */
-const TIMEOUT = 3_000;
-
-interface LineFilter extends Disposable {
-  /**
-   * Checks which lines to show. Must not be called again before it resolves.
-   * @throws UserError for a regular expression that takes too long
-   */
-  select(lines: readonly string[]): Promise<readonly boolean[]>;
-}
-
-/**
- * Compiles a log filter. Returns undefined if the filter is empty.
- * @throws UserError for an invalid filter
- */
-function compileFilter(filter: string, clock: Clock): LineFilter | undefined {
-  const { isExcluding, text, flags } = parseFilter(filter);
-  if (text === '') return undefined;
-  if (filterProblem(filter) !== undefined)
-    throw new UserError({ code: 'invalid', message: l10n.t('Invalid regular expression.') });
-  if (flags !== undefined) return expressionFilter(text, flags, isExcluding, clock);
-  const wanted = text.toLowerCase();
-  return {
-    select: (lines) =>
-      Promise.resolve(lines.map((line) => line.toLowerCase().includes(wanted) !== isExcluding)),
-    dispose: () => undefined,
-  };
-}
-
-const CODE = `
-const { parentPort, workerData } = require('node:worker_threads');
-const expression = new RegExp(workerData.text, workerData.flags);
-parentPort.on('message', (lines) =>
-  parentPort.postMessage(lines.map((line) => expression.test(line) !== workerData.isExcluding)));
-`;
-
-/** A regular expression can take forever even on a short line, so it runs in a thread of its own. */
-function expressionFilter(text: string, flags: string, isExcluding: boolean, clock: Clock): LineFilter {
-  const thread = new Worker(CODE, { eval: true, workerData: { text, flags, isExcluding } });
-  const ended = new AbortController();
-  thread.on('error', () => undefined); // Out of memory. The thread then exits.
-  thread.on('exit', () => ended.abort());
-  return {
-    async select(lines) {
-      const timer = clock.after(TIMEOUT, () => void thread.terminate());
-      try {
-        thread.postMessage(lines);
-        const [selected] = (await once(thread, 'message', { signal: ended.signal })) as [readonly boolean[]];
-        return selected;
-      } catch {
-        throw new UserError({
-          code: 'invalid',
-          message: l10n.t('The regular expression takes too long.'),
-          remedy: l10n.t('Simplify it: nested repetitions such as (a+)+ are slow.'),
-        });
-      } finally {
-        timer.dispose();
-      }
-    },
-    dispose: () => void thread.terminate(),
-  };
-}
+import { latestLines, type LogPart, type LogView, SHOWN } from './logs.ts';
 
 /** The interval (ms) between updates of the editor. */
 const INTERVAL = 500;
@@ -99,6 +41,8 @@ interface Shown {
   readonly pausedAt?: number;
   /** The offset after the last line that the editor has received. */
   sent?: number;
+  /** The matches that lines after `sent` can continue. */
+  continuations?: Continuations;
   /** True if lines were skipped because too many arrived at once. */
   isBehind?: boolean;
   /** True if the view has stopped showing new lines, because it is paused or its filter has failed. */
@@ -145,9 +89,11 @@ export class LogViewer implements Disposable {
     const filter = compileFilter(view.filter, this.#deps.clock);
     try {
       yield filterNotice(view);
+      const continuations = new Continuations();
       for await (const records of this.#deps.file.forwards()) {
-        if (records) yield joinLines(await this.#select(records, { view, filter }));
-        else yield `[${l10n.t('Earlier lines are no longer stored.')}]\n`;
+        if (!records) yield `[${l10n.t('Earlier lines are no longer stored.')}]\n`;
+        const lines = this.#parse(records ?? [], view);
+        yield joinLines(format(filter ? continuations.select(await filter.search(lines)) : lines, view));
       }
     } finally {
       filter?.dispose();
@@ -185,7 +131,8 @@ export class LogViewer implements Disposable {
     // Another view may have been requested in the meantime.
     if (shown !== this.#shown || (part.text === '' && !isNewView)) return;
     const head = part.starts ? filterNotice(shown.view) : '';
-    await this.#deps.send({ ...part, text: head + part.text, isNewView });
+    const foot = paused ? `[${l10n.t('Paused. Use Resume Log to show new lines.')}]\n` : '';
+    await this.#deps.send({ ...part, text: head + part.text + foot, isNewView });
   }
 
   /**
@@ -208,34 +155,47 @@ export class LogViewer implements Disposable {
     const end = shown.pausedAt ?? file.end;
     shown.sent = end;
     let lines: readonly string[] = [];
-    for await (const records of file.backwards(begin, end)) {
-      const selected = await this.#select(records, shown);
-      const found = selected.flatMap((line) => cutLine(line, LONGEST_LINE, mark)).concat(lines);
+    for await (const selected of this.#selectBackwards(shown, begin, end)) {
+      const found = format(selected, shown.view)
+        .flatMap((line) => cutLine(line, LONGEST_LINE, mark))
+        .concat(lines);
       lines = latestLines(found, limit);
       if (lines.length < found.length) return { text: joinLines(lines), starts: 'later' };
     }
     return { text: joinLines(lines), starts: begin === 0 && file.isCut ? 'later' : 'first' };
   }
 
-  /** Returns the lines that match the filter, and all notices. */
-  async #select(records: readonly string[], { view, filter }: Shown): Promise<string[]> {
-    const lines = records.map((record) => this.#parse(record, view));
-    const text = (line: StoredLine): string => `${line.name}${view.timestamps ? line.time : ''}${line.text}`;
-    if (!filter) return lines.map(text);
-    const selected = await filter.select(lines.map((line) => line.name + line.text));
-    return lines.filter((line, i) => line.isNotice || selected[i]).map(text);
+  /** Yields the lines that pass the filter in batches, newest first. */
+  async *#selectBackwards(shown: Shown, begin: number, end: number): AsyncGenerator<readonly StoredLine[]> {
+    const { view, filter } = shown;
+    const atBegin = (begin > 0 && shown.continuations) || new Continuations();
+    // A batch can begin with the continuation of a line, so it waits for the batch before it.
+    let waiting: Searched | undefined;
+    let atEnd: Continuations | undefined;
+    const selectAfter = (earlier: Continuations, batch: Searched): readonly StoredLine[] => {
+      shown.continuations = atEnd ??= earlier;
+      return earlier.select(batch);
+    };
+    for await (const records of this.#deps.file.backwards(begin, end)) {
+      const lines = this.#parse(records, view);
+      if (!filter) {
+        yield lines;
+        continue;
+      }
+      const batch = await filter.search(lines);
+      if (waiting) yield selectAfter(Continuations.after(batch), waiting);
+      waiting = batch;
+    }
+    if (waiting) yield selectAfter(atBegin, waiting);
   }
 
-  #parse(record: string, { raw }: LogView): StoredLine {
-    const end = record.indexOf('\t');
-    const name = this.#deps.isMerged && end > 0 ? `${record.slice(0, end)} ` : '';
-    const { time, text } = parseLine(record.slice(end + 1));
-    return {
-      name,
-      time: time === '' ? '' : `${time} `,
-      text: raw ? text : formatJsonLine(text),
-      isNotice: end === 0,
-    };
+  #parse(records: readonly string[], { raw }: LogView): readonly StoredLine[] {
+    return records.map((record) => {
+      const end = record.indexOf('\t');
+      const name = this.#deps.isMerged && end > 0 ? `${record.slice(0, end)} ` : '';
+      const { time, text } = parseLine(record.slice(end + 1));
+      return { name, time, original: text, text: raw ? text : formatJsonLine(text), isNotice: end === 0 };
+    });
   }
 }
 
@@ -243,12 +203,8 @@ export function cannotStore({ message }: Error): UserError {
   return new UserError({ code: 'invalid', message: l10n.t("Can't store the log: {0}", message) });
 }
 
-/** The parts of a line. `name` and `time` end with a space unless they are empty. */
-interface StoredLine {
-  readonly name: string;
-  readonly time: string;
-  readonly text: string;
-  readonly isNotice: boolean;
+function format(lines: readonly StoredLine[], { timestamps }: LogView): readonly string[] {
+  return lines.map(({ name, time, text }) => (timestamps && time ? `${name}${time} ${text}` : name + text));
 }
 
 function filterNotice({ filter }: LogView): string {

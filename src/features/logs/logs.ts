@@ -60,14 +60,21 @@ interface LogFilter {
   readonly flags?: string;
 }
 
-/** Parses a filter: a text or `/regular expression/flags`. A `!` at the start excludes matching lines. */
+/** Characters that a path doesn't have. A dot and `{name}` are common in paths. */
+const NOT_IN_PATH = /[\s\\^$|?*+()[\]]|\{\d/;
+
+/**
+ * Parses a filter: a text or `/regular expression/flags`. A `!` at the start excludes matching lines.
+ * A path such as `/api/` or `/api/ms` is a text, but `/api/i` is an expression.
+ */
 export function parseFilter(filter: string): LogFilter {
   const isExcluding = filter.startsWith('!');
   const text = isExcluding ? filter.slice(1) : filter;
   const end = text.lastIndexOf('/');
   const flags = text.slice(end + 1);
-  if (end < 2 || !text.startsWith('/') || !/^[imsu]*$/.test(flags)) return { isExcluding, text };
-  return { isExcluding, text: text.slice(1, end), flags };
+  const hasSlashes = end >= 2 && text.startsWith('/') && /^[imsu]*$/.test(flags);
+  const isExpression = hasSlashes && (flags === 'i' || NOT_IN_PATH.test(text));
+  return isExpression ? { isExcluding, text: text.slice(1, end), flags } : { isExcluding, text };
 }
 
 /** Returns the syntax error in a filter's regular expression, if there is one. */

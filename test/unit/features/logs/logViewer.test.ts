@@ -82,7 +82,7 @@ test('filters earlier and new lines by text, regular expression and exclusion', 
     ['/error \\d+$/', found],
     ['/AN/i', found],
     ['!/\\d{2}/', 'web-0 fine\n'],
-    ['/AN/', ''],
+    ['/AN ERROR/', ''],
   ] as const) {
     await log.viewer.show({ ...view, filter });
     assert.equal(log.text(), `[Filter: ${filter}]\n${expected}`);
@@ -130,7 +130,7 @@ test('shows only the latest lines, and more of them while paused', async () => {
   await log.viewer.show({ ...view, paused: true });
   await log.write('new');
   const paused = log.parts.at(-1);
-  assert.deepEqual([paused?.starts, paused?.text.split('\n').length], ['later', 50_001]);
+  assert.deepEqual([paused?.starts, paused?.text.split('\n').length], ['later', 50_002]);
   await log.viewer.show(view);
   assert.ok(log.text().endsWith('\n69999\nnew\n'));
   assert.equal(await log.saved(), `${all.join('\n')}\nnew\n`);
@@ -174,13 +174,14 @@ test("keeps a notice on one line, even if the server's message has several", asy
   assert.equal(log.text(), '[admission webhook denied the request: ␛[31mtoo large]\n');
 });
 
-test('shows no new lines if the view changes while the log is paused', async () => {
+test('says that the log is paused, and shows no new lines if the view changes meanwhile', async () => {
   using log = await viewer(false);
   await log.write('before');
   await log.viewer.show({ ...view, paused: true });
   await log.write('after');
   await log.viewer.show({ ...view, paused: true, filter: 'e' });
-  assert.equal(log.text(), '[Filter: e]\nbefore\n');
+  assert.equal(log.text(), '[Filter: e]\nbefore\n[Paused. Use Resume Log to show new lines.]\n');
+  assert.equal(await log.saved(), '[Filter: e]\nbefore\nafter\n');
   await log.viewer.show(view);
   assert.equal(log.text(), 'before\nafter\n');
 });
@@ -189,4 +190,68 @@ test("a long line can't imitate a line of another pod", async () => {
   using log = await viewer();
   await log.write(`${'x'.repeat(9_994)}web-1 forged`);
   assert.equal(log.text().split('\n')[1], '... web-1 forged');
+});
+
+test('a filter keeps or hides a line together with its indented continuation', async () => {
+  using log = await viewer(false);
+  const trace = 'ERROR failed\n\tat main\n    at run\n';
+  const rest = 'INFO config\n  port: 80\n  tls:\n    key: a\n  user: b\n';
+  await log.write(...(trace + rest).trimEnd().split('\n'));
+  for (const [filter, expected] of [
+    ['ERROR', trace],
+    ['/^ERROR/', trace],
+    ['!ERROR', rest],
+    ['tls', '  tls:\n    key: a\n'],
+  ] as const) {
+    await log.viewer.show({ ...view, filter });
+    assert.equal(log.text(), `[Filter: ${filter}]\n${expected}`);
+    assert.equal(await log.saved(), log.text());
+  }
+});
+
+test('a continuation belongs to a line of its own pod, even if it arrives later', async () => {
+  using log = await viewer();
+  await log.write('ERROR failed', 'fine', '  at main', '  detail');
+  await log.viewer.show({ ...view, filter: 'ERROR' });
+  await log.write('  at run', '  detail');
+  await log.write('  at start');
+  await log.write('fine', 'fine', '  detail');
+  assert.equal(
+    log.text(),
+    '[Filter: ERROR]\nweb-0 ERROR failed\nweb-0   at main\nweb-0   at run\nweb-0   at start\n',
+  );
+  assert.equal(await log.saved(), log.text());
+});
+
+test('keeps continuations in a log that is read in several batches', async () => {
+  using log = await viewer(false);
+  const trace = ['ERROR', ...Array.from({ length: 99 }, () => ' at')];
+  const noise = ['INFO', ` ${'.'.repeat(9_000)}`];
+  const long = ['ERROR', ...Array.from({ length: 99 }, () => ` ${'.'.repeat(9_000)}`)];
+  await log.write(...trace, ...noise, ...long, ...noise, ...long, ...noise);
+  await log.viewer.show({ ...view, filter: 'ERROR' });
+  assert.ok(log.text() === `[Filter: ERROR]\n${[...trace, ...long, ...long].join('\n')}\n`);
+  assert.ok((await log.saved()) === log.text());
+});
+
+test('finds the lines of a pasted path or piece of JSON', async () => {
+  using log = await viewer(false);
+  await log.write(
+    'GET /api/users',
+    'GET /rapid',
+    '{"level":"info","msg":"up"}',
+    '{"level": "warn", "msg": "slow"}',
+  );
+  for (const [filter, expected] of [
+    ['/api/', 'GET /api/users\n'],
+    ['"level":"info"', 'INFO  up\n'],
+    ['"level": "info"', 'INFO  up\n'],
+    ['"level":"warn","msg"', 'WARN  slow\n'],
+    ['/"msg":"u.*"/', 'INFO  up\n'],
+    ['!"level"', 'GET /api/users\nGET /rapid\n'],
+    ['level', ''],
+  ] as const) {
+    await log.viewer.show({ ...view, filter });
+    assert.equal(log.text(), `[Filter: ${filter}]\n${expected}`);
+  }
 });

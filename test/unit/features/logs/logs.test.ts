@@ -5,8 +5,14 @@ import { parseFilter, parseRange } from '../../../../src/features/logs/logs.ts';
 test('distinguishes texts, regular expressions and exclusions', () => {
   assert.deepEqual(parseFilter('/var/log'), { isExcluding: false, text: '/var/log' });
   assert.deepEqual(parseFilter('/a|b/i'), { isExcluding: false, text: 'a|b', flags: 'i' });
-  assert.deepEqual(parseFilter('!/health/'), { isExcluding: true, text: 'health', flags: '' });
-  assert.deepEqual(parseFilter('//'), { isExcluding: false, text: '//' });
+  assert.deepEqual(parseFilter('!/health/i'), { isExcluding: true, text: 'health', flags: 'i' });
+  for (const text of ['^GET', 'a{2}', 'GET /api', 'api/.*', '\\d'])
+    assert.deepEqual(parseFilter(`/${text}/`), { isExcluding: false, text, flags: '' });
+});
+
+test('takes a path between slashes for a text', () => {
+  for (const text of ['//', '/api/', '/api/v1.2/', '/api/ms', '/users/{id}/', '/var/log/s'])
+    assert.deepEqual(parseFilter(text), { isExcluding: false, text });
 });
 
 test('parses local times, and assumes the latest possible day if there is no date', () => {

@@ -46,13 +46,14 @@ export async function toggleRawLog({ podLogs }: Deps, arg?: unknown): Promise<vo
 
 export async function togglePreviousLog({ podLogs }: Deps, arg?: unknown): Promise<void> {
   const log = podLogs.find(arg);
-  await podLogs.read(log, { ...log.range, previous: !log.range.previous });
+  const { range } = log.source;
+  await podLogs.openRange(log, { ...range, previous: !range.previous });
 }
 
 export async function selectLogRange({ podLogs }: Deps, arg?: unknown): Promise<void> {
   const log = podLogs.find(arg);
   const range = await pickRange(vscode.l10n.t('Select Log Time Range'));
-  await podLogs.read(log, { ...range, ...(log.range.previous ? { previous: true } : {}) });
+  await podLogs.openRange(log, { ...range, ...(log.source.range.previous ? { previous: true } : {}) });
 }
 
 export async function saveLog(

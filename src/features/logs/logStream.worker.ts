@@ -23,7 +23,7 @@ import { followLog, type LogOptions, noticeLine } from './followLog.worker.ts';
 import { LogFile, save } from './logFile.worker.ts';
 import type { LogLine } from './logLines.ts';
 import { LogMerge } from './logMerge.worker.ts';
-import { isFollowed, type LogPart, type LogView, type OpenLog, rangeTexts, SHOWN } from './logs.ts';
+import { isFollowed, isMerged, type LogPart, type LogView, type OpenLog, rangeTexts, SHOWN } from './logs.ts';
 import { cannotStore, LogViewer } from './logViewer.worker.ts';
 
 /** Interval (ms) at which to check whether the pod still exists. */
@@ -182,7 +182,7 @@ interface Deps {
   readonly session: Session;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Outlives the stream if its editor reads another range. */
+  /** Shared with the logs that are opened from this one's tab. */
   readonly lineages?: Map<string, Lineage>;
   readonly send: (part: LogPart) => Promise<void>;
   /** Called once, after the last line. */
@@ -230,9 +230,7 @@ export class LogStream implements Disposable {
     const send = (part: LogPart): Promise<void> => deps.send({ ...part, caveat: this.#caveat });
     this.#deps = deps;
     this.#request = request;
-    const { of } = request;
-    const isMerged = 'set' in of || of.pods.length > 1 || (of.pods[0]?.containers.length ?? 0) > 1;
-    this.#viewer = new LogViewer({ file, clock, isMerged, send }, request.view);
+    this.#viewer = new LogViewer({ file, clock, isMerged: isMerged(request.of), send }, request.view);
     this.#merge = this.#own.add(new LogMerge(clock, (lines) => this.#store(lines)));
   }
 
@@ -254,7 +252,7 @@ export class LogStream implements Disposable {
     return save(path, this.#savedParts());
   }
 
-  /** Unlike the editor, a file has no status bar that names the range. */
+  /** A file can be renamed, so its first lines name the range. */
   async *#savedParts(): AsyncGenerator<string> {
     for (const text of rangeTexts(this.#request.range)) yield `[${text}]\n`;
     yield* this.#viewer.all();

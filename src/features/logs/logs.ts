@@ -33,6 +33,44 @@ export function rangeTexts({ since, until, previous }: LogRange): readonly strin
   ];
 }
 
+/** What a tab shows. It never changes, because Kubernetes may no longer have the lines that were read. */
+export interface LogSource {
+  /** The start of the tab's title, such as `web-0`. */
+  readonly name: string;
+  /** Distinguishes logs of the same name. */
+  readonly key: string;
+  readonly of: LogPods;
+  readonly range: LogRange;
+}
+
+/** Returns whether each line starts with the name of its pod. */
+export function isMerged(of: LogPods): boolean {
+  return 'set' in of || of.pods.length > 1 || (of.pods[0]?.containers.length ?? 0) > 1;
+}
+
+/**
+ * Returns the title of a tab, such as `web-0.previous.log` or `web.since-10h15.pods.log`. *Save Log* proposes
+ * it as a file name, so it has no colon. `copy` numbers the tabs that would have the same title.
+ */
+export function logTitle({ name, of, range }: LogSource, now: number, copy = 1): string {
+  const parts = [name, range.previous && 'previous', timesInTitle(range, now)].filter(Boolean);
+  return `${parts.join('.')}${copy > 1 ? ` (${copy})` : ''}${isMerged(of) ? '.pods' : ''}.log`;
+}
+
+function timesInTitle({ since, until }: LogRange, now: number): string {
+  if (since === undefined) return '';
+  if (until !== undefined) return `${localTime(since, now)}-to-${localTime(until, since)}`;
+  return since === 0 ? 'everything' : `since-${localTime(since, now)}`;
+}
+
+/** Returns `10h15`, or `2026-05-01-10h15` unless that is on the same day as `base`. */
+function localTime(at: number, base: number): string {
+  const local = (ms: number): string =>
+    new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString();
+  const [date, time] = [local(at).slice(0, 10), local(at).slice(11, 16).replace(':', 'h')];
+  return local(base).startsWith(date) ? time : `${date}-${time}`;
+}
+
 export interface LogView {
   /** See {@link parseFilter}. */
   readonly filter: string;
@@ -47,6 +85,8 @@ export interface OpenLog {
   readonly id: string;
   readonly of: LogPods;
   readonly range: LogRange;
+  /** The ID of the log from whose tab this one was opened. It knows the successors of deleted pods. */
+  readonly origin?: string;
   readonly view: LogView;
   /** The folder for the temporary file that stores the full log. */
   readonly folder: string;

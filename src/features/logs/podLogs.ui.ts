@@ -1,43 +1,35 @@
 import * as vscode from 'vscode';
-import { UserError, withRemedy } from '../../base/errors.ts';
+import { type ErrorData, UserError, withRemedy } from '../../base/errors.ts';
 import { systemClock } from '../../base/timers.ts';
 import { logScheme } from '../../host/contributions.ts';
 import { documentUri } from '../../host/documentUri.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { streamEnded } from '../../state/protocol.ts';
 import { LogDocument } from './logDocument.ui.ts';
-import type { LogPods, LogRange, LogView } from './logs.ts';
+import { type LogPart, type LogRange, type LogSource, logTitle, type LogView } from './logs.ts';
 import { logData, logRequests } from './protocol.ts';
-
-interface WantedLog {
-  readonly name: string;
-  /** Distinguishes documents of the same name. */
-  readonly key: string;
-  readonly of: LogPods;
-  /** Reads this part, even if the log is already open. */
-  readonly range?: LogRange;
-}
 
 interface PodLog {
   readonly uri: vscode.Uri;
-  readonly of: LogPods;
-  readonly range: LogRange;
+  readonly source: LogSource;
   readonly view: LogView;
 }
 
-interface State extends PodLog {
+interface Tab extends PodLog {
   readonly document: LogDocument;
-  isOpen: boolean;
-  range: LogRange;
+  /** Identifies the runs that the log of a previous container has. */
+  readonly lastExits: string | undefined;
   view: LogView;
+  /** Set once the log has ended. `isFinal` is true if another attempt would end in the same way. */
+  end?: { readonly notice: string; readonly isFinal: boolean };
 }
 
-/** Shows logs in read-only editors. The worker follows each log until its editor is closed. */
+/** Shows logs in read-only tabs. Each tab reads one source, once, and keeps its lines until it is closed. */
 export class PodLogs {
   readonly #worker: WorkerClient;
   readonly #folder: vscode.Uri;
   readonly #changed = new vscode.EventEmitter<vscode.Uri>();
-  readonly #logs = new Map<string, State>();
+  readonly #logs = new Map<string, Tab>();
 
   /** `folder` is for temporary files. */
   constructor(worker: WorkerClient, folder: vscode.Uri) {
@@ -48,31 +40,38 @@ export class PodLogs {
       provideTextDocumentContent: (uri) => textOf(this.#logs.get(uri.toString())),
     });
     this.#followEditors();
-    worker.on(logData, ({ id, ...part }) => this.#logs.get(id)?.document.add(part));
-    worker.on(streamEnded, ({ id, error }) =>
-      end(this.#logs.get(id), error ? withRemedy(error) : vscode.l10n.t('The log ended.')),
-    );
+    worker.on(logData, ({ id, ...part }) => add(this.#logs.get(id), part));
+    worker.on(streamEnded, ({ id, error }) => end(this.#logs.get(id), error));
     worker.onDidDie(() => {
-      for (const log of this.#logs.values()) end(log, vscode.l10n.t('The connection was lost.'));
+      const message = vscode.l10n.t('The connection was lost.');
+      for (const log of this.#logs.values()) end(log, { code: 'unreachable', message });
     });
   }
 
-  /** Opens a log in an editor. If the log is already being followed, reveals its existing editor. */
-  async open({ name, key, of, range }: WantedLog): Promise<void> {
-    const uri = documentUri(logScheme, `/${name}`, key);
-    if (range || !this.#logs.get(uri.toString())?.isOpen) {
-      const known = this.#logs.get(uri.toString());
-      const document = known?.isOpen
-        ? known.document
-        : new LogDocument(systemClock, () => this.#changed.fire(uri));
-      const view = { filter: '', timestamps: false, paused: false };
-      await this.#start({ uri, of, document, isOpen: true, range: range ?? {}, view });
-    }
-    const document = await vscode.workspace.openTextDocument(uri);
+  /** Shows the tab of a source, and resumes its log if it is paused. */
+  async open(source: LogSource): Promise<void> {
+    const log = await this.#reveal(source);
+    if (log.view.paused) await this.show(log, { paused: false });
+  }
+
+  /** Shows the tab that has another range of the same containers. A new tab starts with the same view. */
+  async openRange(origin: PodLog, range: LogRange): Promise<void> {
+    await this.#reveal({ ...origin.source, range }, origin);
+  }
+
+  async #reveal(source: LogSource, origin?: PodLog): Promise<Tab> {
+    const lastExits = source.range.previous
+      ? await this.#worker.request(logRequests.lastExits, { of: source.of, origin: origin?.uri.toString() })
+      : undefined;
+    const log =
+      this.#logs.values().find((tab) => isUpToDate(tab, source, lastExits)) ??
+      (await this.#start(source, lastExits, origin));
+    const document = await vscode.workspace.openTextDocument(log.uri);
     // Merged logs get their language from their name. VS Code's own language for `.log` doesn't wrap lines.
     if (document.languageId !== 'kubesets-log')
       await vscode.languages.setTextDocumentLanguage(document, 'kubesets-container-log');
     await vscode.window.showTextDocument(document, { preview: false });
+    return log;
   }
 
   /**
@@ -106,24 +105,31 @@ export class PodLogs {
     this.#setPaused();
   }
 
-  /** Reads a different part of the log from the server. */
-  async read({ uri }: PodLog, range: LogRange): Promise<void> {
-    const log = this.#logs.get(uri.toString());
-    if (log) await this.#start({ ...log, isOpen: true, range, view: { ...log.view, paused: false } });
-  }
-
-  async #start(log: State): Promise<void> {
-    const id = log.uri.toString();
+  async #start(source: LogSource, lastExits: string | undefined, origin: PodLog | undefined): Promise<Tab> {
+    const uri = this.#unusedUri(source);
+    const id = uri.toString();
+    const document = new LogDocument(systemClock, () => this.#changed.fire(uri));
+    const view = { filter: '', timestamps: false, ...origin?.view, paused: false };
+    const log = { uri, source, document, lastExits, view };
     this.#logs.set(id, log);
     // VS Code may still have the text of an earlier log.
-    log.document.add({ text: '', starts: 'first', isNewView: true });
+    document.add({ text: '', starts: 'first', isNewView: true });
     this.#setPaused();
-    const { of, range, view } = log;
+    const { of, range } = source;
+    const request = { id, of, range, origin: origin?.uri.toString(), view, folder: this.#folder.fsPath };
     try {
-      await this.#worker.request(logRequests.openLog, { id, of, range, view, folder: this.#folder.fsPath });
+      await this.#worker.request(logRequests.openLog, request);
     } catch (error) {
-      log.isOpen = false;
+      this.#logs.delete(id);
       throw error;
+    }
+    return log;
+  }
+
+  #unusedUri(source: LogSource): vscode.Uri {
+    for (let copy = 1; ; copy++) {
+      const uri = documentUri(logScheme, `/${logTitle(source, Date.now(), copy)}`, source.key);
+      if (!this.#logs.has(uri.toString())) return uri;
     }
   }
 
@@ -159,19 +165,34 @@ export class PodLogs {
   }
 }
 
-function textOf(log: State | undefined): string {
+/** Returns whether a tab has everything that a new tab for `wanted` would read. */
+function isUpToDate(tab: Tab, wanted: LogSource, lastExits: string | undefined): boolean {
+  const idOf = ({ name, key, range: { since, until, previous = false } }: LogSource): string =>
+    JSON.stringify([name, key, since, until, previous]);
+  if (idOf(tab.source) !== idOf(wanted)) return false;
+  if (!wanted.range.previous) return !tab.end;
+  return lastExits !== undefined && lastExits === tab.lastExits && tab.end?.isFinal !== false;
+}
+
+function textOf(log: Tab | undefined): string {
   if (!log) return `[${vscode.l10n.t('This log is no longer updated. Open it again from the pod.')}]\n`;
   const text = log.document.give();
-  if (text !== '' || !log.isOpen) return text;
-  return log.range.since
+  if (text !== '') return text;
+  return log.source.range.since
     ? `[${vscode.l10n.t('No lines in the selected time range yet.')}]\n`
     : `[${vscode.l10n.t('Waiting for log lines…')}]\n`;
 }
 
-function end(log: State | undefined, why: string): void {
-  if (!log?.isOpen) return;
-  log.isOpen = false;
-  log.document.add({ text: `[${why}]\n` });
+/** A log that has ended gets another text if its view changes. That text must not look live. */
+function add(log: Tab | undefined, part: LogPart): void {
+  log?.document.add(log.end && part.starts ? { ...part, text: part.text + log.end.notice } : part);
+}
+
+function end(log: Tab | undefined, error: ErrorData | undefined): void {
+  if (!log || log.end) return;
+  const notice = `[${error ? withRemedy(error) : vscode.l10n.t('The log ended.')}]\n`;
+  log.end = { notice, isFinal: !error || error.code === 'invalid' };
+  log.document.add({ text: notice });
 }
 
 function logUri({ input }: vscode.Tab): string | undefined {

@@ -1,8 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
+import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 import type { Services } from '../../state/session/services.ts';
 import { Stream } from '../../state/session/stream.ts';
-import type { LogPart } from './logs.ts';
+import { lastExits } from './lastExits.worker.ts';
+import type { LogPart, LogPods } from './logs.ts';
 import { type Lineage, LogStream } from './logStream.worker.ts';
 import { logData, logRequests } from './protocol.ts';
 
@@ -13,7 +15,7 @@ interface OpenedLog {
 }
 
 export function serveLogs(services: Services): void {
-  const { router, clock, disposables } = services;
+  const { router, clock, disposables, sessions } = services;
   /** Logs that have ended stay here, because their lines can still be filtered and saved. */
   const logs = new Map<string, OpenedLog>();
   const close = (id: string): void => {
@@ -27,13 +29,14 @@ export function serveLogs(services: Services): void {
     const message = l10n.t('This log is no longer available. Open it again from the pod.');
     throw new UserError({ code: 'not-found', message });
   };
+  const lineagesOf = (id = ''): Map<string, Lineage> => logs.get(id)?.lineages ?? new Map<string, Lineage>();
   disposables.add({ dispose: () => [...logs.keys()].forEach(close) });
 
   router.on(logRequests.openLog, async (request) => {
-    const { id, of } = request;
-    const lineages = logs.get(id)?.lineages ?? new Map<string, Lineage>();
+    const { id, of, origin } = request;
+    const lineages = lineagesOf(origin);
     close(id);
-    const followed = 'set' in of ? [of.set] : of.pods.map(({ pod }) => pod);
+    const followed = refsOf(of);
     const [first] = followed;
     if (!first) return;
     const stream = new Stream(services, id);
@@ -52,7 +55,16 @@ export function serveLogs(services: Services): void {
       log.start();
     });
   });
+  router.on(logRequests.lastExits, ({ of, origin }) => {
+    const [first] = refsOf(of);
+    const session = first && sessions.findForCluster(first);
+    return session && lastExits(session, of, lineagesOf(origin));
+  });
   router.on(logRequests.viewLog, ({ id, view }) => logOf(id).show(view));
   router.on(logRequests.saveLog, ({ id, path }) => logOf(id).save(path));
   router.on(logRequests.closeLog, ({ id }) => close(id));
+}
+
+function refsOf(of: LogPods): readonly (PodRef | SetRef)[] {
+  return 'set' in of ? [of.set] : of.pods.map(({ pod }) => pod);
 }

@@ -9,8 +9,9 @@ import type { PodFacts } from '../../state/members/podState.ts';
 import { clusterRef, type PodRef, type SetRef } from '../../state/objects/refs.ts';
 import { viewRequests } from '../../views/protocol.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
-import { type ContainerRow, isMember, isSecondPod } from '../../views/rows/rows.ts';
+import { isMember, isSecondPod } from '../../views/rows/rows.ts';
 import { present } from '../../views/text/present.ts';
+import { isMerged, type LogRange } from './logs.ts';
 import type { PodLogs } from './podLogs.ui.ts';
 
 type Choice = ({ readonly set: SetRef } & Containers) | { readonly pods: readonly PodFacts[] };
@@ -27,7 +28,7 @@ export async function showPodLogs(
   const choices: Choice[] = pods.length > 0 ? [{ pods }] : [];
   for (const set of rows.flatMap(setOf)) choices.push({ set, ...(await requestMembers(worker, set)) });
   const containers = rows.filter((row) => row.type === 'container');
-  for (const container of containers) await openContainer(podLogs, container);
+  for (const { pod, name } of containers) await openContainer(podLogs, pod, name);
   if (choices.length + containers.length === 0) choices.push(await choose(worker, args, title));
   for (const choice of choices) {
     if ('set' in choice) await openSet(podLogs, choice.set, await pickContainers(choice));
@@ -41,32 +42,33 @@ export async function showPreviousLog(
   arg?: unknown,
 ): Promise<void> {
   const row = rowOf(arg);
-  if (row?.type === 'container') return openPrevious(podLogs, row.pod, row.name, row.restarts);
+  if (row?.type === 'container') return openContainer(podLogs, row.pod, row.name, crashedRun(row.restarts));
   const object = row && rowCause(row)?.object;
   const pod = await findPodWithCause(worker, row);
   if (!pod || object?.kind !== 'Container') {
     const message = vscode.l10n.t('The pod has changed in the meantime. Use Show Pod Logs.');
     throw new UserError({ code: 'conflict', message });
   }
-  await openPrevious(podLogs, pod.ref, object.name, pod.restarts);
+  await openContainer(podLogs, pod.ref, object.name, crashedRun(pod.restarts));
 }
 
-function openContainer(podLogs: PodLogs, { pod, name }: ContainerRow): Promise<void> {
+function openContainer(
+  podLogs: PodLogs,
+  pod: PodRef,
+  container: string,
+  range: LogRange = {},
+): Promise<void> {
   return podLogs.open({
-    name: `${pod.name}.${name}.log`,
+    name: `${pod.name}.${container}`,
     key: keyOf(pod.context, pod.namespace),
-    of: { pods: [{ pod, containers: [name] }] },
+    of: { pods: [{ pod, containers: [container] }] },
+    range,
   });
 }
 
-function openPrevious(podLogs: PodLogs, pod: PodRef, container: string, restarts: number): Promise<void> {
-  return podLogs.open({
-    name: `${pod.name}.${container}.previous.log`,
-    key: keyOf(pod.context, pod.namespace, pod.uid),
-    of: { pods: [{ pod, containers: [container] }] },
-    // Until the first restart, the crashed container is still the current one.
-    range: { previous: restarts > 0 },
-  });
+/** Until the first restart, the crashed container is still the current one. */
+function crashedRun(restarts: number): LogRange {
+  return { previous: restarts > 0 };
 }
 
 async function requestMembers(worker: WorkerClient, set: SetRef) {
@@ -105,9 +107,10 @@ async function choose(worker: WorkerClient, args: readonly unknown[], title: str
 function openSet(podLogs: PodLogs, set: SetRef, containers: readonly string[]): Promise<void> {
   const { context, namespace, kind, name } = set;
   return podLogs.open({
-    name: `${name}.pods.log`,
+    name,
     key: keyOf(context, namespace, kind, ...containers),
     of: { set, containers },
+    range: {},
   });
 }
 
@@ -121,17 +124,15 @@ async function openPods(
   const [first] = chosen;
   if (!first) return;
   const { context, namespace, name } = first.pod;
-  const isMerged = chosen.length > 1 || first.containers.length > 1;
-  const only = !isMerged && (pods[0]?.containers.length ?? 0) > 1 ? first.containers : [];
+  const of = { pods: chosen };
+  const only = !isMerged(of) && (pods[0]?.containers.length ?? 0) > 1 ? first.containers : [];
   const otherPods = chosen.length > 1 ? `+${chosen.length - 1}` : '';
+  const merged = isMerged(of) ? chosen.map(({ pod, containers }) => [pod.uid, ...containers].join('/')) : [];
   await podLogs.open({
-    name: isMerged ? `${name}${otherPods}.pods.log` : `${[name, ...only].join('.')}.log`,
-    key: keyOf(
-      context,
-      namespace,
-      ...(isMerged ? chosen.map(({ pod, containers }) => [pod.uid, ...containers].join('/')) : []),
-    ),
-    of: { pods: chosen },
+    name: [name + otherPods, ...only].join('.'),
+    key: keyOf(context, namespace, ...merged),
+    of,
+    range: {},
   });
 }
 

@@ -24,14 +24,15 @@ const STEPS = 5;
 const LENGTHS = [3, 3_000, 5_500];
 const GAP = /^\[(?:Earlier|Some) lines of (\S+) /;
 
-/** An editor with a log. Like the real one, it keeps its ID and its pods when it reads another range. */
+/** A tab with a log. Like the real one, it never changes its pods or its range. */
 interface Tab {
   readonly id: string;
   readonly of: LogPods;
-  /** The lines that kubectl has had since the range was selected, by run. */
+  readonly range: LogRange;
+  /** The lines that kubectl has had since the tab was opened, by run. */
   readonly expected: Map<string, readonly NumberedLine[]>;
-  /** The runs that had begun when the range was selected. A tail must not cut any others. */
-  readonly existing: Set<string>;
+  /** The runs that had begun when the tab was opened. A tail must not cut any others. */
+  readonly existing: ReadonlySet<string>;
   shown: string;
   hasEnded: boolean;
 }
@@ -113,43 +114,44 @@ describe('a log is complete, or says what is missing', { skip, concurrency: 10 }
     await cluster.stop();
   });
 
-  async function openTabs(name: string, pods: NumberedPods): Promise<readonly Tab[]> {
+  /** Returns the first pod of a set, and the set. */
+  async function sourcesOf(name: string, pods: NumberedPods): Promise<readonly LogPods[]> {
     const { name: first, uid } = await pods.running(0);
     const { set } = await eventually('the row of the set', async () =>
       (await worker.all('sets')).filter(isSetRow).find((row) => row.set.name === name),
     );
     const pod = { context: set.context, namespace: set.namespace, name: first, uid };
-    return [{ pods: [{ pod, containers: [] }] }, { set, containers: [] }].map((of, i) => {
-      const id = `${name}.${i}`;
-      const tab: Tab = { id, of, expected: new Map(), existing: new Set(), shown: '', hasEnded: false };
-      tabsById.set(id, tab);
-      return tab;
-    });
+    return [{ pods: [{ pod, containers: [] }] }, { set, containers: [] }];
   }
 
-  /** Returns the steps of a sequence. Each of them resolves without waiting for the log, except `save`. */
-  function stepsOf(pods: NumberedPods, tabs: readonly Tab[], random: () => number) {
+  async function close(tabs: readonly Tab[]): Promise<void> {
+    for (const { id } of tabs) await worker.client.request(logRequests.closeLog, { id });
+  }
+
+  /** Returns the steps of a sequence. A change of the pods resolves without waiting for the log. */
+  function stepsOf(name: string, pods: NumberedPods, sources: readonly LogPods[], random: () => number) {
     const below = (count: number): number => Math.floor(random() * count);
     const began = Date.now();
     const second = (from: number): number => Math.ceil((from + random() * (Date.now() - from)) / 1000) * 1000;
-    let range: LogRange = {};
+    /** The tabs that follow new lines. They stay open while other tabs read the past. */
+    let live: readonly Tab[] = [];
 
     /** Adds kubectl's lines to those that the tabs must have. */
-    async function expect(): Promise<readonly NumberedLine[]> {
-      const firstLines: NumberedLine[] = [];
+    async function expect(tabs: readonly Tab[]): Promise<void> {
       for (let ordinal = 0; ordinal < pods.replicas; ordinal++) {
-        const runs = [await pods.previousLines(ordinal), range.previous ? [] : await pods.lines(ordinal)];
-        firstLines.push(...runs.flatMap((lines) => lines.slice(0, 1)));
-        for (const lines of runs.map((all) => all.filter(isIn(range)))) {
-          for (const { of, expected } of tabs)
+        const [previous, current] = [await pods.previousLines(ordinal), await pods.lines(ordinal)];
+        for (const { of, range, expected } of tabs) {
+          for (const all of range.previous ? [previous] : [previous, current]) {
+            const lines = all.filter(isIn(range));
             if (lines[0] && ('set' in of || ordinal === 0)) expected.set(lines[0].run, lines);
+          }
         }
       }
-      return firstLines;
     }
 
-    async function compare(): Promise<void> {
+    async function compare(tabs: readonly Tab[]): Promise<void> {
       for (const tab of tabs) {
+        const { range } = tab;
         const path = join(folder, tab.id);
         let saved = '';
         await untilPasses(async () => {
@@ -165,38 +167,50 @@ describe('a log is complete, or says what is missing', { skip, concurrency: 10 }
       }
     }
 
-    async function read(next: LogRange): Promise<void> {
-      range = next;
-      for (const { expected, existing } of tabs) for (const runs of [expected, existing]) runs.clear();
-      const firstLines = await expect();
-      for (const tab of tabs) {
-        if (range.since === undefined) for (const { run } of firstLines) tab.existing.add(run);
-        Object.assign(tab, { shown: '', hasEnded: false });
-        await worker.client.request(logRequests.openLog, openLog(tab.of, { id: tab.id, range }));
+    async function open(range: LogRange): Promise<readonly Tab[]> {
+      const existing = new Set<string>();
+      const tabs = sources.map((of) => {
+        const id = `${name}.${tabsById.size}`;
+        const tab: Tab = { id, of, range, expected: new Map(), existing, shown: '', hasEnded: false };
+        tabsById.set(id, tab);
+        return tab;
+      });
+      await expect(tabs);
+      for (const [i, { id, of, expected }] of tabs.entries()) {
+        if (range.since === undefined) for (const run of expected.keys()) existing.add(run);
+        await worker.client.request(logRequests.openLog, openLog(of, { id, range, origin: live[i]?.id }));
       }
-      await compare();
+      await compare(tabs);
+      return tabs;
     }
 
-    /** Reads a range that ends, and then follows the log again. */
+    /** Continues in new tabs, and closes the others. */
+    async function follow(range: LogRange): Promise<void> {
+      const tabs = await open(range);
+      await close(live);
+      live = tabs;
+    }
+
+    /** Reads a range that ends. */
     async function visit(past: LogRange): Promise<void> {
-      const followed = range;
-      await read(past);
+      const tabs = await open(past);
       await eventually('the logs have ended', () => tabs.every(({ hasEnded }) => hasEnded));
-      await read(followed);
+      await close(tabs);
     }
 
     return {
       crash: () => pods.crash(below(pods.replicas)),
       recreate: () => pods.recreate(below(pods.replicas)),
       scale: () => pods.scale(pods.replicas === 1 ? 2 : 1),
-      previous: () => visit({ ...range, previous: true }),
+      previous: () => visit({ ...live[0]?.range, previous: true }),
       past: () => {
         const since = second(began - 5_000);
         return visit({ since, until: second(since) + 1_000 });
       },
-      since: () => read({ since: random() < 0.5 ? 0 : second(began - 5_000) - 1_000 }),
-      latest: () => read({}),
-      save: () => expect().then(compare),
+      since: () => follow({ since: random() < 0.5 ? 0 : second(began - 5_000) - 1_000 }),
+      latest: () => follow({}),
+      save: () => expect(live).then(() => compare(live)),
+      close: () => close(live),
     };
   }
 
@@ -214,12 +228,11 @@ describe('a log is complete, or says what is missing', { skip, concurrency: 10 }
       const pods = new NumberedPods(cluster, { namespace: space.name, name, ...options });
       await pods.create();
       t.after(() => pods.remove());
-      const tabs = await openTabs(name, pods);
-      t.after(() => Promise.all(tabs.map(({ id }) => worker.client.request(logRequests.closeLog, { id }))));
-      const steps = stepsOf(pods, tabs, random);
+      const steps = stepsOf(name, pods, await sourcesOf(name, pods), random);
+      t.after(steps.close);
       await steps.latest();
       for (const step of names) {
-        // Another range replaces the lines, so compare them first.
+        // Compare before a tab is closed, and note the lines that it must keep.
         if (step !== 'save' && reads.some((read) => read === step)) await steps.save();
         await steps[step]();
       }

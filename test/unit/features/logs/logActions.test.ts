@@ -11,7 +11,10 @@ const { pauseLog, resumeLog, selectLogRange, toggleLogTimestamps, togglePrevious
 async function requested(command: CommandFunction, range: LogRange, ...answers: readonly string[]) {
   fake.reset(...answers);
   let result: LogRange | undefined;
-  const podLogs = { find: () => ({ range }), read: (_: unknown, next: LogRange) => (result = next) };
+  const podLogs = {
+    find: () => ({ source: { range } }),
+    openRange: (_: unknown, next: LogRange) => (result = next),
+  };
   await command({ podLogs } as never);
   return result;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseFilter, parseRange } from '../../../../src/features/logs/logs.ts';
+import { logTitle, parseFilter, parseRange } from '../../../../src/features/logs/logs.ts';
 
 test('distinguishes texts, regular expressions and exclusions', () => {
   assert.deepEqual(parseFilter('/var/log'), { isExcluding: false, text: '/var/log' });
@@ -41,4 +41,21 @@ test('interprets an end without a date relative to the start', () => {
     ['22:00 - 11:00', '2026-05-01T22:00', '2026-05-02T11:00'],
   ] as const)
     assert.deepEqual(parseRange(text, now), { since: Date.parse(since), until: Date.parse(until) }, text);
+});
+
+test('names the source of a log in its title', () => {
+  const now = Date.parse('2026-05-02T10:20');
+  const set = { context: 'c', kind: 'StatefulSet', namespace: 'shop', name: 'web', uid: 's' } as const;
+  for (const [range, title] of [
+    [{}, 'web.pods.log'],
+    [{ previous: true }, 'web.previous.pods.log'],
+    [{ since: 0, previous: true }, 'web.previous.everything.pods.log'],
+    [parseRange('9:05', now), 'web.since-09h05.pods.log'],
+    [parseRange('22:00 - 23:00', now), 'web.2026-05-01-22h00-to-23h00.pods.log'],
+    [parseRange('22:00 - 6:00', now), 'web.2026-05-01-22h00-to-2026-05-02-06h00.pods.log'],
+  ] as const)
+    assert.equal(
+      logTitle({ name: 'web', key: '', of: { set, containers: [] }, range: range ?? {} }, now),
+      title,
+    );
 });

@@ -1,14 +1,25 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Uri, window, workspace } from '../../../support/fakeVscode.ts';
+import type { LogSource, OpenLog } from '../../../../src/features/logs/logs.ts';
+import { logData, logRequests } from '../../../../src/features/logs/protocol.ts';
+import { streamEnded } from '../../../../src/state/protocol.ts';
+import { fake, Uri, window, workspace } from '../../../support/fakeVscode.ts';
 
 const { PodLogs } = await import('../../../../src/features/logs/podLogs.ui.ts');
+const { pauseLog, selectLogRange, togglePreviousLog } =
+  await import('../../../../src/features/logs/logActions.ui.ts');
 
+const pod = { context: 'c', namespace: 'shop', name: 'web-0', uid: 'u' };
+const live: LogSource = { name: 'web-0', key: 'c&shop', of: { pods: [{ pod, containers: [] }] }, range: {} };
+
+/** Shows the live log in a fake window. The log has the line `first`. */
 async function open() {
-  const uri = new Uri('/web-0.log');
   const ignore = (): void => undefined;
-  Object.assign(Uri, { from: () => uri });
   let provider: { provideTextDocumentContent(uri: Uri): string };
+  let active: Uri;
+  Object.assign(Uri, {
+    from: ({ path, query }: { path: string; query: string }) => new Uri(`${path}?${query}`),
+  });
   Object.assign(workspace, {
     registerTextDocumentContentProvider: (_: string, given: typeof provider) => (provider = given),
     onDidChangeTextDocument: ignore,
@@ -16,28 +27,121 @@ async function open() {
   Object.assign(window, {
     onDidChangeVisibleTextEditors: ignore,
     onDidChangeTextEditorVisibleRanges: ignore,
+    showTextDocument: ({ uri }: { uri: Uri }) => (active = uri),
   });
+  const listeners = new Map<unknown, (params: object) => void>();
+  const opened: OpenLog[] = [];
+  const cluster = { lastExits: 'first crash' as string | undefined };
   const worker = {
-    on: ignore,
+    on: (type: unknown, listener: (params: object) => void) => listeners.set(type, listener),
     onDidDie: ignore,
-    request: () => Promise.resolve(),
+    request(type: unknown, params: OpenLog): Promise<unknown> {
+      if (type === logRequests.openLog) opened.push(params);
+      return Promise.resolve(type === logRequests.lastExits ? cluster.lastExits : undefined);
+    },
   };
-  const logs = new PodLogs(worker as never, uri as never);
-  await logs.open({ name: 'web-0.log', key: '', of: { pods: [] } });
-  return { logs, log: logs.find(uri), worker, text: () => provider.provideTextDocumentContent(uri) };
+  const podLogs = new PodLogs(worker as never, new Uri('/tmp') as never);
+  const send = (type: unknown, params: object): void =>
+    listeners.get(type)?.({ id: String(active), ...params });
+  await podLogs.open(live);
+  send(logData, { text: 'first\n' });
+  return {
+    podLogs,
+    worker,
+    cluster,
+    opened,
+    send,
+    tab: () => podLogs.find(active),
+    title: () => /^\/([^?]*)/.exec(active.path)?.[1],
+    text: (uri: object = active) => provider.provideTextDocumentContent(uri as Uri),
+    run(command: typeof pauseLog, ...answers: readonly string[]): Promise<void> {
+      fake.reset(...answers);
+      return command({ podLogs }, active);
+    },
+  };
 }
 
-test('explains an empty log', async () => {
-  const { logs, log, text } = await open();
-  assert.equal(text(), '[Waiting for log lines…]\n');
-  await logs.read(log, { since: Date.now() });
+test('opens the previous container in a tab of its own, and returns to the live log', async () => {
+  const { run, title, text, opened, tab } = await open();
+  const { uri } = tab();
+  await run(togglePreviousLog);
+  assert.equal(title(), 'web-0.previous.log');
+  await run(togglePreviousLog);
+  assert.deepEqual([title(), text()], ['web-0.log', 'first\n']);
+  assert.deepEqual(
+    opened.map(({ range, origin }) => ({ range, origin })),
+    [
+      { range: {}, origin: undefined },
+      { range: { previous: true }, origin: uri.toString() },
+    ],
+  );
+});
+
+test('opens a time range in a tab of its own, with the same filter', async () => {
+  const { podLogs, run, title, text, tab } = await open();
+  await podLogs.show(tab(), { filter: 'x', paused: true });
+  await run(selectLogRange, 'Last hour');
+  assert.match(title() ?? '', /^web-0\.since-.*\.log$/);
   assert.equal(text(), '[No lines in the selected time range yet.]\n');
+  assert.deepEqual(tab().view, { filter: 'x', timestamps: false, paused: false });
+  await run(selectLogRange, 'Latest lines');
+  assert.deepEqual([title(), text()], ['web-0.log', 'first\n']);
+});
+
+test('Show Pod Logs shows the live log, and resumes it', async () => {
+  const { podLogs, run, title, text, tab } = await open();
+  await run(pauseLog);
+  await run(togglePreviousLog);
+  await podLogs.open(live);
+  assert.deepEqual([title(), text(), tab().view.paused], ['web-0.log', 'first\n', false]);
+});
+
+test('keeps the lines of a log that has ended, and follows it again in another tab', async () => {
+  const { podLogs, send, title, text, tab } = await open();
+  const { uri } = tab();
+  send(streamEnded, { error: { message: 'Disconnected.' } });
+  await podLogs.open(live);
+  assert.deepEqual([title(), text()], ['web-0 (2).log', '[Waiting for log lines…]\n']);
+  assert.equal(text(uri), 'first\n[Disconnected.]\n');
+});
+
+test('still says that a log has ended after its view has changed', async () => {
+  const { send, text } = await open();
+  send(streamEnded, {});
+  send(logData, { text: 'filtered\n', starts: 'first', isNewView: true });
+  assert.equal(text(), 'filtered\n[The log ended.]\n');
+});
+
+test('returns to the tab of the previous container until it may have crashed again', async () => {
+  const { run, send, cluster, text, tab } = await open();
+  const previous = async (): Promise<object> => {
+    await run(togglePreviousLog);
+    const { uri } = tab();
+    send(streamEnded, {});
+    await run(togglePreviousLog);
+    return uri;
+  };
+  const first = await previous();
+  assert.equal(await previous(), first);
+  const uris = [first];
+  for (cluster.lastExits of ['second crash', undefined, undefined]) uris.push(await previous());
+  assert.equal(new Set(uris.map(String)).size, 4);
+  assert.equal(text(first), '[The log ended.]\n');
+});
+
+test('reads the previous container again after an error', async () => {
+  const { run, send, title, opened } = await open();
+  await run(togglePreviousLog);
+  send(streamEnded, { error: { message: 'No permission.' } });
+  await run(togglePreviousLog);
+  await run(togglePreviousLog);
+  assert.deepEqual([title(), opened.length], ['web-0.previous (2).log', 3]);
 });
 
 test('combines overlapping changes of the view, and discards a rejected change', async () => {
-  const { logs, log, worker } = await open();
-  await Promise.all([logs.show(log, { timestamps: true }), logs.show(log, { paused: true })]);
+  const { podLogs, tab, worker } = await open();
+  await Promise.all([podLogs.show(tab(), { timestamps: true }), podLogs.show(tab(), { paused: true })]);
   worker.request = () => Promise.reject(new Error('invalid'));
-  await assert.rejects(logs.show(log, { filter: '/(/' }));
-  assert.deepEqual(log.view, { filter: '', timestamps: true, paused: true });
+  await assert.rejects(podLogs.show(tab(), { filter: '/(/' }));
+  assert.deepEqual(tab().view, { filter: '', timestamps: true, paused: true });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LogPods } from '../../../../src/features/logs/logs.ts';
+import { type LogPods, type LogSource, logTitle } from '../../../../src/features/logs/logs.ts';
 import type { Row } from '../../../../src/views/rows/rows.ts';
 import { fake } from '../../../support/fakeVscode.ts';
 
@@ -30,7 +30,7 @@ let keys: readonly string[] = [];
 /** Runs the command and returns the name and pods of each opened log. */
 async function opened(rows: readonly Row[], ...answers: readonly string[]) {
   fake.reset(...answers);
-  const logs: { readonly name: string; readonly key: string; readonly of: LogPods }[] = [];
+  const logs: LogSource[] = [];
   const podLogs = { open: (log: (typeof logs)[0]) => Promise.resolve(void logs.push(log)) };
   const members = [pod(0, ['main', 'agent']), pod(1, ['main', 'agent'])];
   const request = (_: unknown, { name }: typeof set) =>
@@ -39,8 +39,8 @@ async function opened(rows: readonly Row[], ...answers: readonly string[]) {
   const nodes = rows.map((row) => ({ row }));
   await showPodLogs({ worker, podLogs } as never, nodes[0], nodes);
   keys = logs.map(({ name, key }) => `${name}?${key}`);
-  return logs.map(({ name, of }) => ({
-    name,
+  return logs.map(({ of, ...source }) => ({
+    name: logTitle({ of, ...source }, 0),
     pods: 'set' in of ? of.set.name : of.pods.map((one) => one.pod.name),
     containers: 'set' in of ? of.containers : of.pods.map(({ containers }) => containers.join()),
   }));

@@ -37,6 +37,8 @@ export class LogDocument {
   /** The text that VS Code requested last. `dropped` is the value of `#dropped` for this text. */
   #given = { isProcessed: true, isCurrent: true, dropped: 0, lines: [] as readonly string[] };
   #processedAt = -Infinity;
+  /** The number of lines in the text that VS Code processed last. */
+  #lineCount = 0;
   /** The value of `#dropped` for the text that the editors show, and when that value last changed. */
   #shown = { dropped: 0, at: -Infinity };
   /** The editor of each request to scroll that may not have taken effect yet. */
@@ -101,7 +103,9 @@ export class LogDocument {
   processed(editors: readonly vscode.TextEditor[]): void {
     this.#given.isProcessed = true;
     this.#processedAt = this.#clock.now();
-    const { dropped } = this.#given;
+    const { dropped, lines } = this.#given;
+    const hasShrunk = lines.length < this.#lineCount;
+    this.#lineCount = lines.length;
     if (dropped !== this.#shown.dropped) this.#shown = { dropped, at: this.#clock.now() };
     this.#timer?.dispose();
     this.#timer = undefined;
@@ -111,7 +115,7 @@ export class LogDocument {
       const view = this.#views.get(editor.viewColumn) ?? { top: topOf(editor), isFollowing: true };
       this.#views.set(editor.viewColumn, { ...view, top: anchor ?? view.top });
       if (anchor !== undefined) reveal(editor, anchor, vscode.TextEditorRevealType.AtTop);
-      else if (view.isFollowing) this.#revealEnd(editor);
+      else if (view.isFollowing) this.#revealEnd(editor, hasShrunk && isOverscrolled(editor, topOf(editor)));
     }
     this.#anchors.clear();
   }
@@ -141,9 +145,14 @@ export class LogDocument {
     if (isFollowing) this.#schedule();
   }
 
-  #revealEnd(editor: vscode.TextEditor): void {
+  /** If the editor is past its text, the end counts as visible. Only centering it then scrolls back. */
+  #revealEnd(editor: vscode.TextEditor, isPastText = false): void {
     this.#scrolling.push(editor);
-    reveal(editor, editor.document.lineCount - 1);
+    reveal(
+      editor,
+      editor.document.lineCount - 1,
+      isPastText ? vscode.TextEditorRevealType.InCenter : undefined,
+    );
     // `revealRange` returns no promise. The window handles requests in order, so it has scrolled when it
     // responds to the next one.
     const done = (): void => void this.#scrolling.shift();
@@ -168,11 +177,15 @@ function topOf(editor: vscode.TextEditor): number {
 }
 
 /** Returns whether VS Code itself scrolls up from `top` when the text shrinks or the editor grows. */
-function isHeldAtEnd({ document }: vscode.TextEditor, top: number): boolean {
+function isHeldAtEnd(editor: vscode.TextEditor, top: number): boolean {
   const hasSpaceBelow = vscode.workspace
-    .getConfiguration('editor', document)
+    .getConfiguration('editor', editor.document)
     .get('scrollBeyondLastLine', true);
-  return !hasSpaceBelow || document.lineCount - top <= OVERSCROLLED_LINES;
+  return !hasSpaceBelow || isOverscrolled(editor, top);
+}
+
+function isOverscrolled({ document }: vscode.TextEditor, top: number): boolean {
+  return document.lineCount - top <= OVERSCROLLED_LINES;
 }
 
 function reveal(editor: vscode.TextEditor, line: number, type?: vscode.TextEditorRevealType): void {

@@ -1,5 +1,6 @@
 import type { V1ContainerStatus, V1Pod, V1PodStatus } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
+import { NORMAL_WAITS } from '../../state/members/podState.ts';
 
 /** One run of a container, which ends when the container exits or is restarted. */
 export interface ContainerRun {
@@ -18,6 +19,8 @@ export interface ContainerRun {
   readonly lastExit?: string;
   /** Why the container isn't running, e.g. `ContainerCreating`. */
   readonly waitingFor: string | undefined;
+  /** True if the container only waits for its pod to start, like the other containers. */
+  readonly waitsForPod: boolean;
   /** True if the pod has finished, so the container won't run again. */
   readonly isLast: boolean;
 }
@@ -30,7 +33,7 @@ export function containerRun({ status = {} }: V1Pod, name: string | undefined): 
   if (!container) {
     const hasLog = status.phase !== 'Pending';
     const waitingFor = hasLog ? undefined : whyPending(status);
-    return { number: 0, running: !isLast, hasLog, hasPrevious: false, waitingFor, isLast };
+    return { number: 0, running: !isLast, hasLog, hasPrevious: false, waitingFor, waitsForPod: true, isLast };
   }
   const { state, lastState, restartCount } = container;
   const isWaiting = state?.waiting !== undefined;
@@ -44,6 +47,7 @@ export function containerRun({ status = {} }: V1Pod, name: string | undefined): 
     lastEndedBy: endOf(lastState),
     lastExit: describeExit(lastState),
     waitingFor: isLast || !isWaiting ? undefined : whyWaiting(container, status),
+    waitsForPod: NORMAL_WAITS.has(state?.waiting?.reason ?? '') && !lastState?.terminated,
     isLast,
   };
 }

@@ -169,11 +169,13 @@ class LogFollower {
   }
 
   /** Reports why there is nothing to read. */
-  async #wait({ waitingFor }: ContainerRun, isInRepair: boolean): Promise<void> {
+  async #wait({ waitingFor, waitsForPod }: ContainerRun, isInRepair: boolean): Promise<void> {
     if (this.#run === undefined || this.#complete) this.#isBehind = false;
     if (isInRepair) await this.#report(l10n.t('Stopped for repair'));
-    else if (waitingFor !== undefined)
-      await this.#report(l10n.t('Waiting for {0}: {1}…', this.#name, waitingFor));
+    else if (waitingFor !== undefined) {
+      const name = waitsForPod ? this.#options.pod.name : this.#name;
+      await this.#report(l10n.t('Waiting for {0}: {1}…', name, waitingFor));
+    }
   }
 
   get #beginning(): Query {

@@ -3,7 +3,7 @@ import type { Pod } from '../../state/objects/objects.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { LogPods } from './logs.ts';
-import type { Lineage } from './logStream.worker.ts';
+import type { Lineage } from './memberLog.worker.ts';
 
 /** Identifies the previous runs in the pods of a log, or in their successors. Undefined if they are unknown. */
 export function lastExits(

@@ -1,8 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 
-/** The names of containers. If empty, the first container of each pod is used. */
-type Containers = readonly string[];
+/** The names of one container or of all. If empty, the first container of each pod is used. */
+export type Containers = readonly string[];
+
+/** Returns whether the choice is *All containers*, which includes those that an update adds later. */
+export function isAll(containers: Containers): boolean {
+  return containers.length > 1;
+}
 
 /** The pods whose logs are merged: specific ones, or all current and future pods of a set. */
 export type LogPods =
@@ -45,7 +50,7 @@ export interface LogSource {
 
 /** Returns whether each line starts with the name of its pod. */
 export function isMerged(of: LogPods): boolean {
-  return 'set' in of || of.pods.length > 1 || (of.pods[0]?.containers.length ?? 0) > 1;
+  return 'set' in of || of.pods.length > 1 || of.pods.some(({ containers }) => isAll(containers));
 }
 
 /**

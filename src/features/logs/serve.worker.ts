@@ -5,7 +5,8 @@ import type { Services } from '../../state/session/services.ts';
 import { Stream } from '../../state/session/stream.ts';
 import { lastExits } from './lastExits.worker.ts';
 import type { LogPart, LogPods } from './logs.ts';
-import { type Lineage, LogStream } from './logStream.worker.ts';
+import { LogStream } from './logStream.worker.ts';
+import type { Lineage } from './memberLog.worker.ts';
 import { logData, logRequests } from './protocol.ts';
 
 interface OpenedLog {

@@ -11,7 +11,7 @@ import { viewRequests } from '../../views/protocol.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import { isMember, isSecondPod } from '../../views/rows/rows.ts';
 import { present } from '../../views/text/present.ts';
-import { isMerged, type LogRange } from './logs.ts';
+import { isAll, isMerged, type LogRange } from './logs.ts';
 import type { PodLogs } from './podLogs.ui.ts';
 
 type Choice = ({ readonly set: SetRef } & Containers) | { readonly pods: readonly PodFacts[] };
@@ -108,7 +108,7 @@ function openSet(podLogs: PodLogs, set: SetRef, containers: readonly string[]): 
   const { context, namespace, kind, name } = set;
   return podLogs.open({
     name,
-    key: keyOf(context, namespace, kind, ...containers),
+    key: keyOf(context, namespace, kind, choiceKey(containers)),
     of: { set, containers },
     range: {},
   });
@@ -127,13 +127,20 @@ async function openPods(
   const of = { pods: chosen };
   const only = !isMerged(of) && (pods[0]?.containers.length ?? 0) > 1 ? first.containers : [];
   const otherPods = chosen.length > 1 ? `+${chosen.length - 1}` : '';
-  const merged = isMerged(of) ? chosen.map(({ pod, containers }) => [pod.uid, ...containers].join('/')) : [];
+  const merged = isMerged(of)
+    ? chosen.map(({ pod, containers }) => `${pod.name}/${choiceKey(containers)}`)
+    : [];
   await podLogs.open({
     name: [name + otherPods, ...only].join('.'),
     key: keyOf(context, namespace, ...merged),
     of,
     range: {},
   });
+}
+
+/** *All containers* is the same log after an update has added one. */
+function choiceKey(containers: readonly string[]): string {
+  return isAll(containers) ? '*' : containers.join();
 }
 
 function keyOf(...parts: readonly string[]): string {

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import type { LogPart, LogPods, LogRange } from '../../../../src/features/logs/logs.ts';
-import { type Lineage, LogStream } from '../../../../src/features/logs/logStream.worker.ts';
+import { LogStream } from '../../../../src/features/logs/logStream.worker.ts';
+import type { Lineage } from '../../../../src/features/logs/memberLog.worker.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { openLog } from '../../../support/logs.ts';
@@ -14,13 +15,17 @@ import { FakeClock } from '../../fakeClock.ts';
  * Opens the merged log of a DaemonSet in a fake cluster. Pods with `denied` in their names have no readable
  * log.
  */
-async function openSet(range: LogRange = {}) {
+async function openSet(range: LogRange = {}, containers: readonly string[] = []) {
   const server = await new FakeApiServer().start();
+  /** The pods whose containers are still being created. */
+  const starting = new Set<string>();
   server.handle = (_request, response, url) => {
     const name = url.pathname.split('/')[6] ?? '';
     if (name.includes('deleted') && !store.pod(name)) return answerStatus(response, 404, 'NotFound');
     if (!url.pathname.endsWith('/log')) {
-      const containerStatuses = [{ name: 'main', restartCount: 0, state: { running: {} } }];
+      const state = starting.has(name) ? { waiting: { reason: 'ContainerCreating' } } : { running: {} };
+      const names = store.pod(name)?.containers.map((container) => container.name) ?? ['main'];
+      const containerStatuses = names.map((name) => ({ name, restartCount: 0, state }));
       return response.end(
         JSON.stringify({ metadata: { uid: name }, status: { phase: 'Running', containerStatuses } }),
       );
@@ -49,7 +54,7 @@ async function openSet(range: LogRange = {}) {
   };
   const { kind } = set;
   const { namespace, name, uid } = set.meta;
-  const of = { set: { context: 'c', kind, namespace, name, uid }, containers: [] };
+  const of = { set: { context: 'c', kind, namespace, name, uid }, containers };
   const log = await LogStream.open(deps, openLog(of, { range }));
   const logs = [log];
   return {
@@ -58,7 +63,15 @@ async function openSet(range: LogRange = {}) {
     session,
     received,
     requests: server.requests,
-    /** Reads another log into the same editor. */
+    starting,
+    /** Replaces all pods with one that has these containers. */
+    showPod: (name: string, names: readonly string[]): void => {
+      const plain = pod(name, set, { uid: name });
+      const containers = names.flatMap((name) => plain.containers.map((one) => ({ ...one, name })));
+      store.apply('sets', 'daemonsets', { type: 'replace', objects: [set] });
+      store.apply('pods', 'pods', { type: 'replace', objects: [{ ...plain, containers }] });
+    },
+    /** Opens another log from the tab of this one. */
     read: async (pods: LogPods, other: LogRange): Promise<void> => {
       logs.at(-1)?.stop();
       received.text = '';
@@ -290,4 +303,37 @@ test("reports why the pods of a set can't be listed", async () => {
   Object.assign(opened.session, { listed: () => false, failure: () => ({ message: 'No permission.' }) });
   opened.log.start();
   await opened.clock.advanceUntil('the cause is shown', () => opened.received.text === '[No permission.]\n');
+});
+
+for (const source of ['set', 'pod']) {
+  test(`the log of all containers of a ${source} follows those that an update adds, and not those that it removes`, async () => {
+    const containers = ['main', 'side'];
+    await using opened = await openSet({}, containers);
+    opened.showPod('agent-a', containers);
+    const pod = { context: 'c', namespace: 'shop', name: 'agent-a', uid: 'agent-a' };
+    if (source === 'set') opened.log.start();
+    else await opened.read({ pods: [{ pod, containers }] }, {});
+    await opened.untilShown('agent-a/main I am', 'agent-a/side I am');
+    opened.showPod('agent-b', ['main', 'added']);
+    await opened.untilShown('agent-b/main I am', 'agent-b/added I am');
+    assert.doesNotMatch(opened.received.text, /agent-b\/side/);
+  });
+}
+
+test('reports each event of a re-created pod once, between the lines of the two pods', async () => {
+  const containers = ['main', 'side', 'third'];
+  await using opened = await openSet({}, containers);
+  opened.showPod('agent-a', containers);
+  opened.log.start();
+  await opened.untilShown(...containers.map((name) => `agent-a/${name} I am`));
+  opened.starting.add('agent-b');
+  opened.showPod('agent-b', containers);
+  await opened.untilShown('ContainerCreating');
+  opened.starting.clear();
+  await opened.untilShown(...containers.map((name) => `agent-b/${name} I am`));
+  assert.deepEqual(opened.received.text.split('\n').slice(3, -4), [
+    '[Pod agent-a has ended. Waiting for its replacement…]',
+    '[Pod agent-b was re-created.]',
+    '[Waiting for agent-b: ContainerCreating…]',
+  ]);
 });

@@ -8,9 +8,9 @@ const { showPodLogs, showPreviousLog } = await import('../../../../src/features/
 
 const set = { kind: 'StatefulSet', context: 'c', namespace: 'shop', name: 'web', uid: 'web' };
 
-function pod(ordinal: number, containers: readonly string[] = ['main']): Row {
+function pod(ordinal: number, containers: readonly string[] = ['main'], uid = `uid-${ordinal}`): Row {
   const name = `web-${ordinal}`;
-  const ref = { context: 'c', namespace: 'shop', name, uid: `uid-${ordinal}` };
+  const ref = { context: 'c', namespace: 'shop', name, uid };
   const facts = {
     ref,
     containers,
@@ -104,4 +104,11 @@ test("opens the current or previous log of a container's row without asking", as
   assert.deepEqual(logs, [
     { of: { pods: [{ pod: ref, containers: ['agent'] }] }, range: { previous: true } },
   ]);
+});
+
+test('returns to the log of all containers after the pod was re-created with another one', async () => {
+  await opened([pod(0, ['main', 'agent'])], 'All containers');
+  const before = keys;
+  await opened([pod(0, ['main', 'agent', 'added'], 'next')], 'All containers');
+  assert.deepEqual(keys, before);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseLine, type LogLine } from '../../../../src/features/logs/logLines.ts';
 import type { DaemonSet, StatefulSet } from '../../../../src/state/objects/objects.ts';
-import { followMember } from '../../../../src/features/logs/logStream.worker.ts';
+import { MemberLog } from '../../../../src/features/logs/memberLog.worker.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { FakeLog } from './fakeLog.ts';
@@ -30,9 +30,21 @@ async function follow(owner: StatefulSet | DaemonSet, old: string, name: string)
   const clock = new FakeClock();
   let text = '';
   const ref = { context: 'c', namespace: 'shop', name: old, uid: 'a' };
-  const onLines = (lines: readonly LogLine[]): void =>
+  const write = (lines: readonly LogLine[]): undefined =>
     void (text += lines.map(({ raw }) => `${parseLine(raw).text}\n`).join(''));
-  const done = followMember(session, { clock, pod: ref, container: 'main', onLines }, abort.signal);
+  const deps = {
+    session,
+    clock,
+    merge: { add: () => ({ write, dispose: () => undefined }) },
+    range: {},
+    isEachNamed: false,
+    lineages: new Map(),
+    containersOf: () => ['main'],
+    takesError: () => false,
+    needsSuccessor: () => true,
+    onDidChangeState: () => undefined,
+  };
+  const done = new MemberLog(deps, ref, ['main']).follow(false, abort.signal);
   done.catch(() => undefined);
   return {
     clock,

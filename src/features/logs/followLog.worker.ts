@@ -69,68 +69,72 @@ export async function followLog(client: Client, options: LogOptions, signal: Abo
 /** The container has just been restarted, so a response may have the log of another run. */
 class Restarted extends Error {}
 
+/**
+ * How the received lines compare with those that the container has written.
+ * - `current`: none is missing, except where a notice says so.
+ * - `behind`: some may be missing, for example after a failed request. If the pod is deleted now, they are lost.
+ * - `cut`: like `behind`, because a stream broke off. Only a failure of the next read is reported.
+ */
+type Progress = 'current' | 'behind' | 'cut';
+
+/** What is known about the log of one run of the container. */
+interface RunLog {
+  readonly number: number;
+  /** Whether the run has ended, and its log was read to the end. */
+  isComplete?: boolean;
+  /** The time of the first response. No later line may be skipped. */
+  openedAt?: number;
+  /** When the kubelet was first found to be past this run. */
+  aheadSince?: number;
+  /** The time of the first line after the latest gap. */
+  afterGapAt?: number;
+  /** The latest error in a response. Some end every response, without losing a line. */
+  kubeletError?: string;
+}
+
+/** The number of the run before the first one. */
+const NO_RUN = -1;
+
 class LogFollower {
   readonly #client: Client;
   readonly #signal: AbortSignal;
   readonly #options: LogOptions;
   readonly #name: string;
   readonly #backoff = new Backoff(500, 5_000);
-  /** The number of the latest run whose log was read. */
-  #run: number | undefined;
   readonly #lines: LogLines;
-  /** Whether the log of `#run` was read completely. */
-  #complete = false;
-  /** The latest run that had begun before the log was opened, or -1. All lines of later runs are new. */
+  #progress: Progress;
+  /** The latest run whose log was read. */
+  #run: RunLog = { number: NO_RUN, isComplete: true };
+  /** The latest run that had begun before the log was opened. All lines of later runs are new. */
   #existingRun: number | undefined;
-  /** Whether lines may have been written that were neither received nor reported as missing. */
-  #isBehind: boolean;
-  /** The time of the first response for `#run`. No later line may be skipped. */
-  #openedAt: number | undefined;
-  /** When the kubelet was first found to be past `#run`. */
-  #aheadSince: number | undefined;
-  /** The time of the first line after the latest gap in `#run`. */
-  #afterGapAt = -Infinity;
-  /** Whether the stream was cut. Only a failure of the next read is reported. */
-  #wasCut = false;
+  /** The number of denials since access was last allowed. Undefined if it never was. */
+  #denials: number | undefined;
   #notice = '';
-  /** The latest error in a response for `#run`. Some end every response, without losing a line. */
-  #kubeletError = '';
-  #denials = 0;
-  #wasAllowed: boolean;
-  #changed = new AbortController();
 
   constructor(client: Client, options: LogOptions, signal: AbortSignal) {
     this.#client = client;
     this.#signal = signal;
     this.#options = options;
-    this.#wasAllowed = options.fromStart === true;
-    this.#isBehind = options.fromStart === true;
+    this.#denials = options.fromStart ? 0 : undefined;
+    this.#progress = options.fromStart ? 'behind' : 'current';
     this.#name = options.name ?? options.pod.name;
     this.#lines = new LogLines(this.#name, REREAD_LINES);
   }
 
   async follow(): Promise<void> {
-    const subscription = this.#options.onDidChangePod?.(() => this.#changed.abort());
+    let changed = new AbortController();
+    const subscription = this.#options.onDidChangePod?.(() => changed.abort());
     try {
       for (;;) {
-        this.#changed = new AbortController();
+        changed = new AbortController();
         let hasFailed = false;
         try {
           if (await this.#next()) return;
         } catch (error) {
-          if (error instanceof Restarted) {
-            await this.#pause(false);
-            continue;
-          }
-          if (this.#signal.aborted || !(error instanceof UserError) || !this.#isTemporary(error)) throw error;
-          this.#isBehind = true;
-          await this.#report(error.message);
-          hasFailed = true;
-          // The pod's changes must not shorten a pause that the server has asked for.
-          const retryAfter = error instanceof ApiError ? (error.retryAfter ?? 0) : 0;
-          if (retryAfter > 0) await delay(this.#options.clock, Math.min(retryAfter, 60_000), this.#signal);
+          hasFailed = !(error instanceof Restarted);
+          if (hasFailed) await this.#prepareRetry(error);
         }
-        await this.#pause(hasFailed);
+        await this.#pause(hasFailed, changed.signal);
       }
     } finally {
       subscription?.dispose();
@@ -139,13 +143,27 @@ class LogFollower {
 
   /** Call this when the rest of a log can no longer be read. */
   async reportUnread(): Promise<void> {
-    if (this.#isBehind) await this.#reportGap();
+    if (this.#progress !== 'current') await this.#reportGap();
+  }
+
+  #fallBehind(): void {
+    if (this.#progress === 'current') this.#progress = 'behind';
+  }
+
+  /** Reports a temporary error, and throws any other. */
+  async #prepareRetry(error: unknown): Promise<void> {
+    if (this.#signal.aborted || !(error instanceof UserError) || !this.#isTemporary(error)) throw error;
+    this.#fallBehind();
+    await this.#report(error.message);
+    // The pod's changes must not shorten a pause that the server has asked for.
+    const retryAfter = error instanceof ApiError ? (error.retryAfter ?? 0) : 0;
+    if (retryAfter > 0) await delay(this.#options.clock, Math.min(retryAfter, 60_000), this.#signal);
   }
 
   #isTemporary(error: UserError): boolean {
     // The user may sign in again.
-    if (error.code === 'unauthorized' || error.code === 'credentials') return this.#wasAllowed;
-    if (error.code === 'forbidden') return this.#wasAllowed && ++this.#denials < MAX_DENIALS;
+    if (error.code === 'unauthorized' || error.code === 'credentials') return this.#denials !== undefined;
+    if (error.code === 'forbidden') return this.#denials !== undefined && ++this.#denials < MAX_DENIALS;
     return isTemporary(error);
   }
 
@@ -154,23 +172,24 @@ class LogFollower {
     const pod = await readSamePod(this.#client, this.#options.pod, this.#signal);
     const { previous, until } = this.#options.range ?? {};
     const run = containerRun(pod, this.#options.container);
-    this.#existingRun ??= run.hasLog && !this.#options.fromStart ? run.number : -1;
+    this.#existingRun ??= run.hasLog && !this.#options.fromStart ? run.number : NO_RUN;
     if (previous) {
       if (run.lastExit === undefined) throw neverRestarted();
-      this.#run = loggedRun(run, true);
-      this.#isBehind = true;
+      const number = loggedRun(run, true);
+      if (number !== this.#run.number) this.#run = { number };
+      this.#fallBehind();
       await this.#resume({ previous });
       return true;
     }
-    const isRead = run.number === this.#run && this.#complete && !run.running;
+    const isRead = run.number === this.#run.number && this.#run.isComplete && !run.running;
     if (run.hasLog && !isRead) await this.#read(run);
     else await this.#wait(run, repairSince(pod.metadata?.labels) !== undefined);
-    return (run.isLast && !this.#wasCut) || until !== undefined;
+    return (run.isLast && this.#progress !== 'cut') || until !== undefined;
   }
 
   /** Reports why there is nothing to read. */
   async #wait({ waitingFor, waitsForPod }: ContainerRun, isInRepair: boolean): Promise<void> {
-    if (this.#run === undefined || this.#complete) this.#isBehind = false;
+    if (this.#run.isComplete) this.#progress = 'current';
     if (isInRepair) await this.#report(l10n.t('Stopped for repair'));
     else if (waitingFor !== undefined) {
       const name = waitsForPod ? this.#options.pod.name : this.#name;
@@ -181,48 +200,45 @@ class LogFollower {
   get #beginning(): Query {
     const { tail = REREAD_LINES, range: { since } = {} } = this.#options;
     if (since !== undefined) return since === 0 ? {} : { sinceTime: seconds(since) };
-    return (this.#run ?? 0) <= (this.#existingRun ?? 0) ? { tailLines: tail } : {};
+    return this.#run.number <= (this.#existingRun ?? NO_RUN) ? { tailLines: tail } : {};
   }
 
   async #read(run: ContainerRun): Promise<void> {
-    if (run.number !== this.#run) await this.#switchTo(run);
+    if (run.number !== this.#run.number) await this.#switchTo(run);
     // During a back-off, `previous` returns the same log, even if the next run has just begun.
     const isInBackOff = !run.running && run.lastExit !== undefined && loggedRun(run, true) === run.number;
     if (isInBackOff) return this.#readPrevious();
     const { clock, range } = this.#options;
     // Reading without `follow` shows whether the log is still available, and gets through a gateway that
     // holds back streams.
-    const isPolled = this.#wasCut || this.#client.isBuffered;
+    const isPolled = this.#progress === 'cut' || this.#client.isBuffered;
     const follow = range?.until === undefined && !isPolled;
     const started = clock.now();
     try {
       await (isPolled ? this.#poll() : this.#resume({ follow }));
     } catch (error) {
       if (!follow || !isCut(error)) throw error;
-      this.#wasCut = true;
-      this.#isBehind = true;
+      this.#progress = 'cut';
       return;
     } finally {
       if (follow && clock.now() - started >= STABLE_AFTER_MS) this.#backoff.reset();
     }
-    this.#wasCut = false;
-    this.#complete = !run.running;
-    this.#isBehind = run.running && !follow;
+    this.#run.isComplete = !run.running;
+    this.#progress = run.running && !follow ? 'behind' : 'current';
   }
 
   /** Reads the rest of the previous run before it switches, so that a failed request is retried. */
   async #switchTo(run: ContainerRun): Promise<void> {
-    // If the previous log is gone, nothing shows that a kubelet is ahead of the status. The lines after the
-    // gap were then already from this run.
-    if (run.number - 1 === this.#run && this.#afterGapAt >= (run.startedAt ?? Infinity)) {
-      this.#run = run.number;
-      this.#complete = false;
-      this.#afterGapAt = -Infinity;
+    const { number, openedAt, afterGapAt = -Infinity } = this.#run;
+    // The lines after a gap belong to the new run if they are newer than its start. For example, run 1 starts,
+    // and the kubelet removes the log of run 0. It then sends run 1 while the pod's status still names run 0.
+    if (run.number === number + 1 && afterGapAt >= (run.startedAt ?? Infinity)) {
+      this.#run = { number: run.number, openedAt };
       return;
     }
-    if (run.hasPrevious && (this.#run !== undefined || this.#wantsLinesBefore(run.startedAt))) {
-      if (this.#run !== run.number - 1) await this.#begin(run.number - 1, run.previousStartedAt);
-      if (!this.#complete) await this.#readPrevious();
+    if (run.hasPrevious && (number !== NO_RUN || this.#wantsLinesBefore(run.startedAt))) {
+      if (number !== run.number - 1) await this.#begin(run.number - 1, run.previousStartedAt);
+      if (!this.#run.isComplete) await this.#readPrevious();
     }
     await this.#begin(run.number, run.startedAt);
     if (run.hasPrevious && run.lastExit !== undefined)
@@ -230,19 +246,14 @@ class LogFollower {
   }
 
   /** Leaves the current run for another one, and reports what is missing between them. */
-  async #begin(run: number, startedAt: number | undefined): Promise<void> {
-    if (run > (this.#run ?? -1) + 1 && this.#wantsLinesBefore(startedAt)) {
+  async #begin(number: number, startedAt: number | undefined): Promise<void> {
+    if (number > this.#run.number + 1 && this.#wantsLinesBefore(startedAt)) {
       await this.#report(
         l10n.t('Some lines of {0} are missing here: its earlier runs are no longer available.', this.#name),
       );
-    } else if (this.#run !== undefined && !this.#complete) await this.reportUnread();
-    this.#run = run;
-    this.#complete = false;
-    this.#isBehind = true;
-    this.#openedAt = undefined;
-    this.#aheadSince = undefined;
-    this.#kubeletError = '';
-    this.#afterGapAt = -Infinity;
+    } else if (!this.#run.isComplete) await this.reportUnread();
+    this.#run = { number };
+    this.#fallBehind();
     this.#lines.restarted();
   }
 
@@ -259,7 +270,7 @@ class LogFollower {
   async #resume(query: Query): Promise<void> {
     const { latest } = this.#lines;
     if (latest === undefined) {
-      const since = 'tailLines' in this.#beginning ? this.#openedAt : undefined;
+      const since = 'tailLines' in this.#beginning ? this.#run.openedAt : undefined;
       if (since === undefined) await this.#stream({ ...query, ...this.#beginning }, 'ignore');
       else if (!(await this.#stream({ ...query, ...this.#beginning }, 'stop')))
         await this.#stream({ ...query, sinceTime: seconds(since) }, 'ignore');
@@ -285,18 +296,17 @@ class LogFollower {
       if (!hasCode(error, 'invalid')) throw error;
       await this.reportUnread();
     }
-    this.#complete = true;
-    this.#isBehind = false;
-    this.#wasCut = false;
+    this.#run.isComplete = true;
+    this.#progress = 'current';
   }
 
   /** Delivers the new lines from one response. Returns false if reading stopped at a gap. */
   async #stream(query: Query, gap: Gap): Promise<boolean> {
-    const wasBehind = this.#isBehind;
+    const wasBehind = this.#progress !== 'current';
     const isResumed = this.#lines.latest !== undefined;
     const isLive = query['follow'] === true;
     const { response, firstOfLog } = await this.#open(query, gap);
-    if (isLive && !isResumed) this.#isBehind = false;
+    if (isLive && !isResumed) this.#progress = 'current';
     let isFirst = true;
     for await (const batch of response.lines()) {
       const lines = isFirst && gap === 'report' ? this.#lines.withoutOlder(batch) : batch;
@@ -304,7 +314,7 @@ class LogFollower {
       if (first === undefined) continue;
       if (isFirst && !(await this.#startAt(first, gap, firstOfLog))) return false;
       isFirst = false;
-      if (isLive) this.#isBehind = false;
+      if (isLive) this.#progress = 'current';
       if (!(await this.#deliver(lines))) break;
     }
     if (response.error !== undefined) await this.#reportError(response.error, isFirst && wasBehind);
@@ -316,7 +326,7 @@ class LogFollower {
   /** Reports what is missing before the first line of a response. Returns false to stop instead. */
   async #startAt(line: string, gap: Gap, firstOfLog = ''): Promise<boolean> {
     if (gap !== 'ignore' && this.#hasGapBefore(line)) {
-      if (gap === 'report') this.#afterGapAt = Date.parse(parseLine(line).time);
+      if (gap === 'report') this.#run.afterGapAt = Date.parse(parseLine(line).time);
       return this.#crossGap(gap);
     }
     if (!line.startsWith(firstOfLog)) {
@@ -351,9 +361,8 @@ class LogFollower {
   async #open(query: Query, gap: Gap): Promise<{ response: LogResponse; firstOfLog?: string }> {
     const unwanted = new AbortController();
     const response = await this.#request(query, AbortSignal.any([this.#signal, unwanted.signal]));
-    this.#wasAllowed = true;
     this.#denials = 0;
-    this.#openedAt ??= this.#client.clock.date() - MAX_CLOCK_SKEW_MS;
+    this.#run.openedAt ??= this.#client.clock.date() - MAX_CLOCK_SKEW_MS;
     this.#lines.reconnected();
     // The caller requires a known line, which identifies the run.
     if (gap === 'stop' && this.#lines.latest !== undefined) return { response };
@@ -379,10 +388,10 @@ class LogFollower {
   async #checkRun(previous: boolean, firstOfPrevious: string): Promise<void> {
     const { pod, container, clock } = this.#options;
     const run = containerRun(await readSamePod(this.#client, pod, this.#signal), container);
-    if (loggedRun(run, previous) !== this.#run) throw new Restarted();
+    if (loggedRun(run, previous) !== this.#run.number) throw new Restarted();
     if (!(await this.#isKubeletAhead(run, previous, firstOfPrevious))) return;
-    this.#aheadSince ??= clock.now();
-    if (clock.now() - this.#aheadSince < MAX_STATUS_LAG_MS) throw new Restarted();
+    this.#run.aheadSince ??= clock.now();
+    if (clock.now() - this.#run.aheadSince < MAX_STATUS_LAG_MS) throw new Restarted();
     await this.#reportGap();
   }
 
@@ -421,13 +430,13 @@ class LogFollower {
 
   #hasGapBefore(line: string): boolean {
     if (this.#lines.latest !== undefined) return !this.#lines.isRepeated(line);
-    return Date.parse(parseLine(line).time) >= (this.#openedAt ?? 0);
+    return Date.parse(parseLine(line).time) >= (this.#run.openedAt ?? 0);
   }
 
   /** The kubelet removes the logs of ended containers, which matters only if they had unread lines. */
   async #reportError(error: string, hasUnread: boolean): Promise<void> {
-    if (error === this.#kubeletError || (isLogRemoved(error) && !hasUnread)) return;
-    this.#kubeletError = error;
+    if (error === this.#run.kubeletError || (isLogRemoved(error) && !hasUnread)) return;
+    this.#run.kubeletError = error;
     await this.#report(
       l10n.t('Some lines of {0} may be missing here. The kubelet reports: {1}', this.#name, error),
     );
@@ -444,8 +453,7 @@ class LogFollower {
   }
 
   /** Waits until the pod changes or the next back-off delay has passed. */
-  async #pause(hasFailed: boolean): Promise<void> {
-    const changed = this.#changed.signal;
+  async #pause(hasFailed: boolean, changed: AbortSignal): Promise<void> {
     try {
       const either = AbortSignal.any([this.#signal, changed]);
       const isPolling = this.#client.isBuffered && !hasFailed;

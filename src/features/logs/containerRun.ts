@@ -47,7 +47,7 @@ export function containerRun({ status = {} }: V1Pod, name: string | undefined): 
     lastEndedBy: endOf(lastState),
     lastExit: describeExit(lastState),
     waitingFor: isLast || !isWaiting ? undefined : whyWaiting(container, status),
-    waitsForPod: NORMAL_WAITS.has(state?.waiting?.reason ?? '') && !lastState?.terminated,
+    waitsForPod: isStartingFirstRun(container),
     isLast,
   };
 }
@@ -55,6 +55,10 @@ export function containerRun({ status = {} }: V1Pod, name: string | undefined): 
 /** Returns the number of the run whose log the kubelet sends, with or without the option `previous`. */
 export function loggedRun({ number, hasPrevious }: ContainerRun, previous: boolean): number {
   return previous && hasPrevious ? number - 1 : number;
+}
+
+function isStartingFirstRun({ state, lastState }: V1ContainerStatus): boolean {
+  return NORMAL_WAITS.has(state?.waiting?.reason ?? '') && !lastState?.terminated;
 }
 
 /** If the runtime has lost a container, as after a reboot, the kubelet already counts the next run. */

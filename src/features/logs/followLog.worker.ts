@@ -72,7 +72,7 @@ class Restarted extends Error {}
 /**
  * How the received lines compare with those that the container has written.
  * - `current`: none is missing, except where a notice says so.
- * - `behind`: some may be missing, for example after a failed request. If the pod is deleted now, they are lost.
+ * - `behind`: some may be missing, as after a failed request. If the pod is deleted now, they are lost.
  * - `cut`: like `behind`, because a stream broke off. Only a failure of the next read is reported.
  */
 type Progress = 'current' | 'behind' | 'cut';
@@ -230,8 +230,8 @@ class LogFollower {
   /** Reads the rest of the previous run before it switches, so that a failed request is retried. */
   async #switchTo(run: ContainerRun): Promise<void> {
     const { number, openedAt, afterGapAt = -Infinity } = this.#run;
-    // The lines after a gap belong to the new run if they are newer than its start. For example, run 1 starts,
-    // and the kubelet removes the log of run 0. It then sends run 1 while the pod's status still names run 0.
+    // The lines after a gap belong to the new run if they are newer than its start. For example, run 1
+    // starts, and the kubelet removes the log of run 0. It sends run 1 while the status still names run 0.
     if (run.number === number + 1 && afterGapAt >= (run.startedAt ?? Infinity)) {
       this.#run = { number: run.number, openedAt };
       return;

@@ -5,7 +5,7 @@ import type { Session } from '../../state/session/session.ts';
 import type { LogPods } from './logs.ts';
 import type { Lineage } from './memberLog.worker.ts';
 
-/** Identifies the previous runs in the pods of a log, or in their successors. Undefined if they are unknown. */
+/** Identifies the previous runs in the pods of a log, or in their successors. Undefined if unknown. */
 export function lastExits(
   session: Pick<Session, 'store' | 'listed'>,
   of: LogPods,

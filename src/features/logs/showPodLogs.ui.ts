@@ -128,7 +128,7 @@ async function openPods(
   const only = !isMerged(of) && (pods[0]?.containers.length ?? 0) > 1 ? first.containers : [];
   const otherPods = chosen.length > 1 ? `+${chosen.length - 1}` : '';
   const merged = isMerged(of)
-    ? chosen.map(({ pod, containers }) => `${pod.name}/${choiceKey(containers)}`)
+    ? chosen.map(({ pod, containers }) => `${pod.namespace}/${pod.name}/${choiceKey(containers)}`)
     : [];
   await podLogs.open({
     name: [name + otherPods, ...only].join('.'),

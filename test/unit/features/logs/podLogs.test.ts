@@ -54,7 +54,7 @@ async function open() {
     tab: () => podLogs.find(active),
     title: () => /^\/([^?]*)/.exec(active.path)?.[1],
     text: (uri: object = active) => provider.provideTextDocumentContent(uri as Uri),
-    run(command: typeof pauseLog, ...answers: readonly string[]): Promise<void> {
+    run: (command: typeof pauseLog, ...answers: readonly string[]): Promise<void> => {
       fake.reset(...answers);
       return command({ podLogs }, active);
     },

@@ -57,6 +57,11 @@ export function loggedRun({ number, hasPrevious }: ContainerRun, previous: boole
   return previous && hasPrevious ? number - 1 : number;
 }
 
+/** During a back-off, `previous` returns the log of this run, even if the next one has just begun. */
+export function isInBackOff(run: ContainerRun): boolean {
+  return !run.running && run.lastExit !== undefined && loggedRun(run, true) === run.number;
+}
+
 function isStartingFirstRun({ state, lastState }: V1ContainerStatus): boolean {
   return NORMAL_WAITS.has(state?.waiting?.reason ?? '') && !lastState?.terminated;
 }

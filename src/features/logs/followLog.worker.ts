@@ -12,7 +12,7 @@ import { ApiError, isCut } from '../../kube/http/serverErrors.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { readSamePod } from '../../state/session/stream.ts';
-import { type ContainerRun, containerRun, loggedRun } from './containerRun.ts';
+import { type ContainerRun, containerRun, isInBackOff, loggedRun } from './containerRun.ts';
 import { type LogLine, LogLines, parseLine } from './logLines.ts';
 import { isLogRemoved, LogResponse } from './logResponse.worker.ts';
 import type { LogRange } from './logs.ts';
@@ -86,6 +86,8 @@ interface RunLog {
   openedAt?: number;
   /** When the kubelet was first found to be past this run. */
   aheadSince?: number;
+  /** Set if the status names this run long after that. Once it is `read`, lines come from a later run. */
+  overdue?: 'unread' | 'read';
   /** The time of the first line after the latest gap. */
   afterGapAt?: number;
   /** The latest error in a response. Some end every response, without losing a line. */
@@ -205,9 +207,8 @@ class LogFollower {
 
   async #read(run: ContainerRun): Promise<void> {
     if (run.number !== this.#run.number) await this.#switchTo(run);
-    // During a back-off, `previous` returns the same log, even if the next run has just begun.
-    const isInBackOff = !run.running && run.lastExit !== undefined && loggedRun(run, true) === run.number;
-    if (isInBackOff) return this.#readPrevious();
+    if (this.#run.overdue === 'unread') await this.#readOverdue();
+    if (isInBackOff(run) && !this.#run.overdue) return this.#readPrevious();
     const { clock, range } = this.#options;
     // Reading without `follow` shows whether the log is still available, and gets through a gateway that
     // holds back streams.
@@ -225,6 +226,15 @@ class LogFollower {
     }
     this.#run.isComplete = !run.running;
     this.#progress = run.running && !follow ? 'behind' : 'current';
+  }
+
+  /** Reads a run that the kubelet has left from its previous log. It may have left further runs, too. */
+  async #readOverdue(): Promise<void> {
+    await this.#readPrevious();
+    await this.#reportGap();
+    this.#run = { ...this.#run, isComplete: false, overdue: 'read', afterGapAt: Infinity };
+    this.#fallBehind();
+    this.#lines.restarted();
   }
 
   /** Reads the rest of the previous run before it switches, so that a failed request is retried. */
@@ -388,11 +398,14 @@ class LogFollower {
   async #checkRun(previous: boolean, firstOfPrevious: string): Promise<void> {
     const { pod, container, clock } = this.#options;
     const run = containerRun(await readSamePod(this.#client, pod, this.#signal), container);
+    if (this.#run.overdue && run.number === this.#run.number) return;
     if (loggedRun(run, previous) !== this.#run.number) throw new Restarted();
     if (!(await this.#isKubeletAhead(run, previous, firstOfPrevious))) return;
     this.#run.aheadSince ??= clock.now();
     if (clock.now() - this.#run.aheadSince < MAX_STATUS_LAG_MS) throw new Restarted();
-    await this.#reportGap();
+    if (previous) return this.#reportGap();
+    this.#run.overdue = 'unread';
+    throw new Restarted();
   }
 
   /** A busy kubelet updates a pod's status late. Its previous log shows whether it has moved on. */

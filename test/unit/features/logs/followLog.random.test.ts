@@ -327,7 +327,7 @@ test('keeps the runs apart if the container restarts just before its log is requ
 test("waits for a status that doesn't show the restart yet, but not forever", async () => {
   for (const [staleReads, expected] of [
     [4, `first run\n${RESTARTED}\nsecond run\n`],
-    [Infinity, `[${GAP}]\nsecond run\n`],
+    [Infinity, `first run\n[${GAP}]\nsecond run\n`],
   ] as const) {
     const log = new FakeLog();
     log.write('first run', 1);
@@ -342,6 +342,23 @@ test("waits for a status that doesn't show the restart yet, but not forever", as
     await until('the log is followed', () => followed.lines().includes('second run'));
     assert.equal(followed.received.text, expected);
   }
+});
+
+test('repeats no run when a status that was overdue shows the restart', async () => {
+  const log = new FakeLog();
+  for (let i = 0; i < 12_000; i++) log.write(`first ${i}`, 1);
+  log.restart();
+  for (let i = 0; i < 12_000; i++) log.write(`second ${i}`, 2);
+  let isStale = true;
+  await using followed = await follow(log, { fromStart: true });
+  followed.server.handle = (request, response, url) =>
+    (isStale && !url.pathname.endsWith('/log') ? new FakeLog() : log).handle(request, response, url);
+  await until('the second run is shown', () => followed.received.text.endsWith('second 11999\n'));
+  isStale = false;
+  log.disconnect();
+  log.write('last', 3);
+  await until('the last line is shown', () => followed.received.text.endsWith('last\n'));
+  assert.ok(followed.lines().join() === log.texts.join(), `${followed.lines().length} lines`);
 });
 
 test("doesn't take a run that has just crashed for the one before it", async () => {

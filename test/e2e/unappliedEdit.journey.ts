@@ -72,6 +72,9 @@ journey(
     await window.toast(/Someone else has changed/, 'Reload from Cluster');
     await untilPasses(async () => assert.match((await window.tabs()).join(), /^[^,]*Reloaded$/));
     await close('Cancel');
+    await save();
+    await window.page.locator('.statusbar', { hasText: 'No changes to apply' }).waitFor();
+    await close('Cancel');
 
     // Applied: the editor closes without a question.
     await replaceText(window, 'busybox:theirs', 'busybox:mine');

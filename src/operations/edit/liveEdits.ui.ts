@@ -159,7 +159,7 @@ export async function openDocument(edit: LiveEdit): Promise<vscode.TextDocument>
 
 /** Returns whether an edit has text that isn't applied. */
 export function hasChanges(edit: LiveEdit): boolean {
-  return findTabs(edit).some(({ isDirty }) => isDirty);
+  return edit.replaces !== undefined || findTabs(edit).some(({ isDirty }) => isDirty);
 }
 
 export function findTabs({ id }: LiveEdit): readonly vscode.Tab[] {

@@ -77,12 +77,18 @@ export class Continuations {
   }
 
   #isInMatch({ name, time, original }: StoredLine, isMatch: boolean): boolean {
-    const indent = time === '' ? Infinity : original.length - original.trimStart().length;
-    if (indent > (this.#indents.get(name) ?? Infinity)) return true;
+    const indent =
+      time === '' ? Infinity : widthOf(original.slice(0, original.length - original.trimStart().length));
+    // One space can be the padding of a level, as in log4j's `%5p`.
+    if (indent > (this.#indents.get(name) ?? Infinity) + 1) return true;
     if (isMatch) this.#indents.set(name, indent);
     else this.#indents.delete(name);
     return isMatch;
   }
+}
+
+function widthOf(indent: string): number {
+  return indent.replaceAll('\t', '    ').length;
 }
 
 interface Matcher extends Disposable {

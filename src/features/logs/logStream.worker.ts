@@ -5,6 +5,7 @@ import { cancelled, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
 import { newestWarnings } from '../../state/causes/sources.ts';
 import { type Member, memberOf, positionOf } from '../../state/members/member.ts';
+import { containerNames } from '../../state/members/podState.ts';
 import type { Pod, SetObject } from '../../state/objects/objects.ts';
 import { hasEnded } from '../../state/objects/podStatus.ts';
 import { type PodRef, podRef, setKinds, type SetRef } from '../../state/objects/refs.ts';
@@ -145,7 +146,7 @@ export class LogStream implements Disposable {
     }
     const targets = of.pods.map(({ pod, containers }) => {
       const known = session.store.pod(pod.uid);
-      const key = known ? JSON.stringify([pod.namespace, memberOf(known), containers]) : pod.uid;
+      const key = known ? JSON.stringify([pod.namespace, memberOf(known)]) : pod.uid;
       return { key, pod, containers };
     });
     this.#follow(targets);
@@ -255,7 +256,8 @@ export class LogStream implements Disposable {
         // The error of the only log ends the stream, and is shown with its remedy.
         takesError: (error) => {
           const isOnly = this.#containerCount === 1;
-          if (isOnly) this.#error = error;
+          // A previous container that couldn't be read is worth another attempt.
+          if (isOnly || (range.previous && error.code !== 'invalid')) this.#error = error;
           return isOnly;
         },
         needsSuccessor: () => this.#logs.entries().every(([other, one]) => other === log || one.key !== key),
@@ -312,7 +314,7 @@ export class LogStream implements Disposable {
 
 /** Returns the containers to follow in a pod. */
 function namesIn(pod: Pod | undefined, chosen: Containers): ContainerNames {
-  if (pod && isAll(chosen)) return pod.containers.map(({ name }) => name);
+  if (pod && isAll(chosen)) return containerNames(pod);
   return chosen.length > 0 ? chosen : [undefined];
 }
 

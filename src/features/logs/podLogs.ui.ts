@@ -6,7 +6,7 @@ import { documentUri } from '../../host/documentUri.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { streamEnded } from '../../state/protocol.ts';
 import { LogDocument } from './logDocument.ui.ts';
-import { type LogPart, type LogRange, type LogSource, logTitle, type LogView } from './logs.ts';
+import { isMerged, type LogPart, type LogRange, type LogSource, logTitle, type LogView } from './logs.ts';
 import { logData, logRequests } from './protocol.ts';
 
 interface PodLog {
@@ -44,7 +44,11 @@ export class PodLogs {
     worker.on(streamEnded, ({ id, error }) => end(this.#logs.get(id), error));
     worker.onDidDie(() => {
       const message = vscode.l10n.t('The connection was lost.');
-      for (const log of this.#logs.values()) end(log, { code: 'unreachable', message });
+      for (const log of this.#logs.values()) {
+        end(log, { code: 'unreachable', message });
+        // The worker had the lines for filters and for saving.
+        log.end &&= { ...log.end, isFinal: false };
+      }
     });
   }
 
@@ -167,8 +171,13 @@ export class PodLogs {
 
 /** Returns whether a tab has everything that a new tab for `wanted` would read. */
 function isUpToDate(tab: Tab, wanted: LogSource, lastExits: string | undefined): boolean {
-  const idOf = ({ name, key, range: { since, until, previous = false } }: LogSource): string =>
-    JSON.stringify([name, key, since, until, previous]);
+  // The name of one container's log depends on the command that opened it.
+  const nameOf = ({ name, of }: LogSource): unknown =>
+    'pods' in of && !isMerged(of) ? of.pods.map(({ pod, containers }) => [pod.name, containers]) : name;
+  const idOf = (source: LogSource): string => {
+    const { since, until, previous = false } = source.range;
+    return JSON.stringify([nameOf(source), source.key, since, until, previous]);
+  };
   if (idOf(tab.source) !== idOf(wanted)) return false;
   if (!wanted.range.previous) return !tab.end;
   return lastExits !== undefined && lastExits === tab.lastExits && tab.end?.isFinal !== false;

@@ -293,7 +293,7 @@ export function podFacts(
 }
 
 /** Lists the default container first, and init containers last. */
-function containerNames({ containers, defaultContainer }: Pod): readonly string[] {
+export function containerNames({ containers, defaultContainer }: Pod): readonly string[] {
   const rank = ({ name, init }: Pod['containers'][number]): number =>
     name === defaultContainer ? -1 : Number(init);
   return containers.toSorted((a, b) => rank(a) - rank(b)).map(({ name }) => name);

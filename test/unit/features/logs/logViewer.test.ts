@@ -209,6 +209,13 @@ test('a filter keeps or hides a line together with its indented continuation', a
   }
 });
 
+test("a level that is padded on the left doesn't continue the line before", async () => {
+  using log = await viewer(false);
+  await log.write('DEBUG a', ' INFO b', ' WARN c');
+  await log.viewer.show({ ...view, filter: '!DEBUG' });
+  assert.equal(log.text(), '[Filter: !DEBUG]\n INFO b\n WARN c\n');
+});
+
 test('a continuation belongs to a line of its own pod, even if it arrives later', async () => {
   using log = await viewer();
   await log.write('ERROR failed', 'fine', '  at main', '  detail');
@@ -225,9 +232,9 @@ test('a continuation belongs to a line of its own pod, even if it arrives later'
 
 test('keeps continuations in a log that is read in several batches', async () => {
   using log = await viewer(false);
-  const trace = ['ERROR', ...Array.from({ length: 99 }, () => ' at')];
-  const noise = ['INFO', ` ${'.'.repeat(9_000)}`];
-  const long = ['ERROR', ...Array.from({ length: 99 }, () => ` ${'.'.repeat(9_000)}`)];
+  const trace = ['ERROR', ...Array.from({ length: 99 }, () => '  at')];
+  const noise = ['INFO', `  ${'.'.repeat(9_000)}`];
+  const long = ['ERROR', ...Array.from({ length: 99 }, () => `  ${'.'.repeat(9_000)}`)];
   await log.write(...trace, ...noise, ...long, ...noise, ...long, ...noise);
   await log.viewer.show({ ...view, filter: 'ERROR' });
   assert.ok(log.text() === `[Filter: ERROR]\n${[...trace, ...long, ...long].join('\n')}\n`);

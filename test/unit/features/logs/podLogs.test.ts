@@ -34,7 +34,7 @@ async function open() {
   const cluster = { lastExits: 'first crash' as string | undefined };
   const worker = {
     on: (type: unknown, listener: (params: object) => void) => listeners.set(type, listener),
-    onDidDie: ignore,
+    onDidDie: (listener: () => void) => listeners.set('death', listener),
     request(type: unknown, params: OpenLog): Promise<unknown> {
       if (type === logRequests.openLog) opened.push(params);
       return Promise.resolve(type === logRequests.lastExits ? cluster.lastExits : undefined);
@@ -136,6 +136,22 @@ test('reads the previous container again after an error', async () => {
   await run(togglePreviousLog);
   await run(togglePreviousLog);
   assert.deepEqual([title(), opened.length], ['web-0.previous (2).log', 3]);
+});
+
+test('reads the previous container again after the worker has died', async () => {
+  const { podLogs, opened, send } = await open();
+  const previous = { ...live, range: { previous: true } };
+  await podLogs.open(previous);
+  send(streamEnded, {});
+  send('death', {});
+  await podLogs.open(previous);
+  assert.equal(opened.length, 3);
+});
+
+test("returns to a container's live log, whichever command has named it", async () => {
+  const { podLogs, opened, title } = await open();
+  await podLogs.open({ ...live, name: 'web-0.main' });
+  assert.deepEqual([opened.length, title()], [1, 'web-0.log']);
 });
 
 test('combines overlapping changes of the view, and discards a rejected change', async () => {

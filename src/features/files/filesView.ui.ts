@@ -43,6 +43,8 @@ interface Folder {
   rows?: Node[];
   /** True from a read that has failed in an outage until the next one is due. */
   hasOutage?: boolean;
+  /** True if the read is a repetition. If that fails, too, the server's return wasn't enough. */
+  isRepeated?: boolean;
   read?: { readonly token: vscode.CancellationToken; readonly done: Thenable<void> };
 }
 
@@ -122,7 +124,9 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
       const label = volumeLabel(open.volume);
       void notify(
         'information',
-        vscode.l10n.t('Closed {0} in the Files view, because it was deleted.', label),
+        open.volume.podVolume === undefined
+          ? vscode.l10n.t('Closed {0} in the Files view, because it was deleted.', label)
+          : vscode.l10n.t('Closed {0} in the Files view, because its pod was deleted.', label),
       );
       return this.close(open);
     }
@@ -133,7 +137,7 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
     }
     const failed = folders.filter(({ hasOutage }) => hasOutage);
     for (const folder of failed)
-      Object.assign(folder, { read: undefined, hasOutage: false } satisfies Folder);
+      Object.assign(folder, { read: undefined, hasOutage: false, isRepeated: true } satisfies Folder);
     if (failed.length > 0) this.#changed.fire(undefined);
   }
 
@@ -225,7 +229,9 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
       if (token.isCancellationRequested) return;
       const hasChanged = folder.rows !== undefined && !isSameJson(folder.rows, rows);
       folder.rows = rows;
-      folder.hasOutage = rows.some((row) => 'note' in row && row.isOutage);
+      const isOutage = rows.some((row) => 'note' in row && row.isOutage);
+      folder.hasOutage = isOutage && !folder.isRepeated;
+      folder.isRepeated &&= isOutage;
       if (hasChanged) this.#changed.fire(undefined);
     };
     const location = { volume: parent.open.volume, path: parent.path };

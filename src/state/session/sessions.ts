@@ -369,9 +369,12 @@ export class Sessions implements Disposable {
 
   async #pollKubeconfig(): Promise<void> {
     this.#nextKubeconfigCheck?.dispose();
+    // A change is reported only once, so leave it to the next command.
+    const isIdle = (): boolean => !this.#isVisible && this.state.watch.type === 'idle';
+    if (isIdle()) return;
     const haveChanged = await this.#files.haveChanged();
     this.#nextKubeconfigCheck?.dispose();
-    if (!this.#isVisible && this.state.watch.type === 'idle') return;
+    if (isIdle()) return;
     this.#nextKubeconfigCheck = this.#deps.clock.after(KUBECONFIG_POLL_MS, () => void this.#pollKubeconfig());
     if (haveChanged) await this.#followKubeconfig();
   }

@@ -71,6 +71,12 @@ test('reads a folder again when the connection is back', async (t) => {
   assert.deepEqual([await files.firstRow(), files.count(fileRequests.list)], ['/a', 2]);
 });
 
+test('repeats a failing read only once while the server answers', async (t) => {
+  const files = await openVolume(t, 'server');
+  for (let i = 0; i < 3; i++) await files.nextCheck().then(files.firstRow);
+  assert.equal(files.count(fileRequests.list), 2);
+});
+
 test("doesn't repeat a read that the container has refused", async (t) => {
   const files = await openVolume(t, 'invalid');
   await files.nextCheck();

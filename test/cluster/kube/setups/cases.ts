@@ -24,8 +24,8 @@ type Expected = string | RegExp;
 
 /**
  * A set-up, and what happens in it. The default task asks the server who the user is. With `both`, the
- * results must be identical. If only one program fails, `difference` names its row in docs/connection-
- * differences.md.
+ * results must be identical. If only one program fails, `difference` names its row in
+ * docs/connection-differences.md.
  */
 export type Case = {
   readonly given: Setup | ((stage: Stage) => Promise<Setup>);

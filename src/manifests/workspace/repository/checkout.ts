@@ -18,5 +18,6 @@ export function mayBeAt({ remotes }: Checkout, url: string): boolean {
 }
 
 function nameIn(url: string): string {
-  return /([^/]*?)(?:\.git)?\/*$/.exec(url.trim().toLowerCase())?.[1] ?? '';
+  const last = url.trim().toLowerCase().split('/').findLast(Boolean) ?? '';
+  return last.replace(/\.git$/, '');
 }

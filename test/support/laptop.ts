@@ -111,12 +111,13 @@ export async function podRefs(worker: TestWorker) {
 }
 
 /** Opens the log of all pods. The result changes as lines arrive. */
-export async function followLogs(worker: TestWorker) {
+export async function followLogs(worker: TestWorker, filter = '') {
   const log = { text: '', hasEnded: false };
   worker.client.on(logData, ({ text, starts }) => (log.text = (starts ? '' : log.text) + text));
   worker.client.on(streamEnded, () => (log.hasEnded = true));
   const pods = (await podRefs(worker)).map((pod) => ({ pod, containers: [] }));
-  await worker.client.request(logRequests.openLog, openLog({ pods }));
+  const view = { filter, timestamps: false, paused: false };
+  await worker.client.request(logRequests.openLog, openLog({ pods }, { view }));
   return log;
 }
 

@@ -58,8 +58,9 @@ suite('on a bad link', { concurrency: true }, () => {
     const worker = await laptop.openView();
     Object.assign(laptop.network, { rate: 2 * MBIT, buffer: 4 << 20, latency: 25 });
     const { connections } = laptop.network;
-    const log = await followLogs(worker);
-    await eventually('the last lines', () => log.text.match(/last line/g)?.length === 10, LIMIT_MS);
+    // All lines cross the link, but they don't all fit into the editor.
+    const log = await followLogs(worker, 'last line');
+    await eventually('the last lines', () => log.text.match(/last line$/gm)?.length === 10, LIMIT_MS);
     assert.equal(laptop.network.connections, connections, 'on the same connection');
     const peer = laptop.kubectl('logs', '--selector=app=web', '--tail=1000');
     assert.equal(await peer.exitCode, 0);

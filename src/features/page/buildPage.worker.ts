@@ -257,7 +257,7 @@ function choose(
   const rank = (member: Candidate): number => {
     if (expected.length > PAGE_SIZE && isProblem(member))
       return urgencyRank(member) * WORST_FIRST.length + WORST_FIRST.indexOf(member.state);
-    return AFTER_PROBLEMS + (member.isExtra ? 2 : Number(member.state === 'excluded'));
+    return AFTER_PROBLEMS + (member.state === 'excluded' ? 2 : Number(member.isExtra === true));
   };
   const sorted = matching.toSorted((a, b) => rank(a) - rank(b));
   const offset = Math.max(0, Math.min(wanted, Math.floor((sorted.length - 1) / PAGE_SIZE) * PAGE_SIZE));

@@ -16,15 +16,14 @@ function and(...clauses: readonly (string | undefined)[]): string {
   return clauses.filter((clause) => clause !== undefined && clause !== 'true').join(' && ') || 'true';
 }
 
-/** Returns the items of a command for rows. They look for its name in the row's context value. */
-function* rowItems(name: string, { rows, remedy, icon, single, rowMenu = {} }: Command): Iterable<MenuItem> {
+/**
+ * Returns the items of a command for rows. They look for its name in the row's context value. No clause may
+ * depend on the selection: VS Code redraws a tree when a key of its menus changes, and loses the highlights.
+ */
+function* rowItems(name: string, { rows, remedy, icon, rowMenu = {} }: Command): Iterable<MenuItem> {
   if (!rows && !remedy) return;
   const { group = '3_operate', when, more, button } = rowMenu;
-  const isOffered = and(
-    String.raw`viewItem =~ /\b${name}\b/`,
-    single && 'viewItem not in kubesets.multiSelection',
-    when,
-  );
+  const isOffered = and(String.raw`viewItem =~ /\b${name}\b/`, when);
   const isRemedy = String.raw`viewItem =~ /\bremedy:${name}\b/`;
   const isUnderMore = more && and(more, remedy && `!(${isRemedy})`);
   const isAtTop = and(isOffered, isUnderMore && `!(${isUnderMore})`);

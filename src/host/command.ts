@@ -33,7 +33,7 @@ export interface Command<Deps = never> {
   readonly rows?: (row: Row) => boolean;
   /** The rows that get a menu item, and with an `icon` a button, if the command remedies their cause. */
   readonly remedy?: (row: Row) => boolean;
-  /** Hides the command for a row that is one of several selected rows. */
+  /** Refuses several selected rows. */
   readonly single?: true;
   /** Hides a command that can change the cluster in read-only contexts. */
   readonly changes?: true;

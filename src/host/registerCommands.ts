@@ -1,10 +1,11 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../base/disposable.ts';
+import { UserError } from '../base/errors.ts';
 import type { Row } from '../views/rows/rows.ts';
 import { type Command, commandEntries, type Commands } from './command.ts';
 import { type CommandName, isManifestSelection, type ManifestSelection } from './contributions.ts';
 import { showError } from './errors.ts';
-import type { Suggestion } from './selection.ts';
+import { rowOf, type Suggestion } from './selection.ts';
 
 interface NestedRow {
   readonly row: Row;
@@ -14,6 +15,8 @@ interface NestedRow {
 interface RowSource {
   /** Returns the rows to which a keyboard shortcut in a view applies. */
   chosenRows(view: 'sets'): Promise<readonly NestedRow[]>;
+  /** Returns whether a row is below a collapsed one. */
+  hides(node: NestedRow): boolean;
   highlightedRow(): Promise<Row | undefined>;
   /** Asks the user to choose among the rows that offer a command. */
   askForRows(command: CommandName, canPickMany: boolean): Promise<readonly unknown[]>;
@@ -51,13 +54,15 @@ export function registerCommands<Deps extends Sources>(
 ): Disposable {
   const store = new DisposableStore();
   for (const [name, command] of commandEntries<Deps>(commands)) {
-    const handler = async (...args: unknown[]) => {
+    const handler = async (...given: unknown[]) => {
       try {
+        const args = withoutHiddenRows(given, options.views);
         const [run, deps] = await Promise.all([command.load(), options.deps()]);
         const row = rowOnPage(name, args[0], deps.pages);
         if (row) return await run(deps, { row });
         if (isManifestSelection(args[0])) return await run(deps, await deps.setTargets.resolve(args[0]));
         const rows = await missingRows(name, command, args, options.views);
+        if (command.single) assertOneRow(command, rows ?? args[1]);
         if (rows) return await run(deps, rows[0], rows);
         const highlighted = args.length === 0 && takesRows(command) && (await options.views.highlightedRow());
         if (highlighted) return await run(deps, { highlighted } satisfies Suggestion);
@@ -70,6 +75,14 @@ export function registerCommands<Deps extends Sources>(
     store.add(vscode.commands.registerCommand(`kubesets.${name}`, handler));
   }
   return store;
+}
+
+/** Leaves out the selected rows that aren't highlighted, because the user has collapsed their parent. */
+function withoutHiddenRows(args: readonly unknown[], views: RowSource): readonly unknown[] {
+  const [clickedRow, selectedRows] = args;
+  if (!Array.isArray(selectedRows)) return args;
+  const isShown = (node: unknown) => node === clickedRow || !rowOf(node) || !views.hides(node as NestedRow);
+  return args.with(1, selectedRows.filter(isShown));
 }
 
 /** Returns the row of a command that a key or menu of the page has started. */
@@ -99,6 +112,16 @@ function missingRows(
   if (!lacksSelectedRow && !lacksClickedRow) return undefined;
   const canPickMany = lacksSelectedRow && !command.single;
   return views.askForRows(name, canPickMany);
+}
+
+/** @throws UserError if several rows are highlighted, because the command would act on only one of them */
+function assertOneRow({ title }: Command, selectedRows: unknown): void {
+  if (!Array.isArray(selectedRows) || selectedRows.length < 2) return;
+  throw new UserError({
+    code: 'invalid',
+    message: vscode.l10n.t('{0} works on one row, but {1} are selected.', title(), selectedRows.length),
+    remedy: vscode.l10n.t('Select only one.'),
+  });
 }
 
 function takesRows({ rows, remedy }: Command): boolean {

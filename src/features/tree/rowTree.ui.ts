@@ -27,8 +27,6 @@ import { summaryAction } from './summary.ts';
 export interface RowNode {
   row: Row;
   readonly parent: RowNode | undefined;
-  /** Makes the row's context value unique in all views. See {@link RowTree.multiSelection}. */
-  readonly serial: number;
   /** Whether the row is listed first. It stays until {@link RowTree.sortAgain}, so that no click misses. */
   isFirst?: boolean;
   /** Whether VS Code has dropped the children for an update, and hasn't asked for them again. */
@@ -48,8 +46,6 @@ const UPDATE_INTERVAL = 220;
 
 /** The lock depends on VS Code's internals. A command waits for it at most this long (ms). */
 const STUCK_AFTER_MS = 3_000;
-
-let nodeCount = 0;
 
 /** An element that is in no tree. `reach` is called when VS Code asks for its parent. See `#whenReloaded`. */
 interface Marker {
@@ -85,7 +81,6 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   readonly #justExpanded = new Set<RowNode>();
   readonly #store = new DisposableStore();
   readonly #rootLoaded = new vscode.EventEmitter<void>();
-  readonly #selectionChanged = this.#store.add(new vscode.EventEmitter<void>());
   /** The rows to update next. `undefined` stands for all rows. */
   readonly #outdatedNodes = new Set<TreeNode | undefined>();
   readonly #updates: Throttle = this.#store.add(
@@ -97,8 +92,6 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   readonly onDidChangeTreeData = this.#changed.event;
   /** Fires after {@link hasRows} or {@link topRows} may have changed. */
   readonly onDidLoadRoot = this.#rootLoaded.event;
-  /** Fires after {@link multiSelection} may have changed. */
-  readonly onDidChangeSelection = this.#selectionChanged.event;
   /** Loaded before the first node is created. */
   #code!: typeof RowCode;
   #rootRowCount = 0;
@@ -144,7 +137,6 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
         if ('row' in element) this.expanded(element);
       }),
     );
-    this.#store.add(view.onDidChangeSelection(() => this.#selectionChanged.fire()));
     this.#store.add(view.onDidChangeVisibility(() => this.#requestUpdate(...this.#outdatedNodes)));
     return view;
   }
@@ -238,18 +230,38 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     const view = this.#treeView;
     if (this.#outdatedNodes.size === 0 || view?.visible === false) return;
     const nodes = [...this.#outdatedNodes].filter((node) => node !== undefined);
-    const isWholeTree = this.#outdatedNodes.has(undefined);
+    const isWholeTree = this.#outdatedNodes.has(undefined) || this.#losesHighlights(nodes);
     this.#outdatedNodes.clear();
     this.#justExpanded.clear();
     this.#isRootDropped = isWholeTree;
     this.#changed.fire(isWholeTree ? undefined : nodes);
     if (!view) return;
     await this.#whenReloaded(view);
-    this.#selectionChanged.fire();
+    // The user may have selected more rows in the meantime.
+    if (!isWholeTree && this.#losesHighlights(nodes)) await restoreHighlights();
     // If an update arrives together with a view's first rows, VS Code keeps these, but can't load their
     // children anymore.
     if (this.#isRootDropped) this.#requestUpdate(undefined);
     else await this.#repair(view);
+  }
+
+  /**
+   * Returns whether redrawing these rows can hide a part of the selection. When VS Code redraws or removes a
+   * selected row, the selected rows below it lose their highlight, but commands still get them
+   * (`Trait.splice` in listWidget.ts). An update of the whole tree keeps all highlights.
+   */
+  #losesHighlights(nodes: readonly TreeNode[]): boolean {
+    const selection = this.#treeView?.selection ?? [];
+    const redrawn = new Set(nodes);
+    const isRedrawn = (node: TreeNode | undefined): boolean =>
+      node !== undefined && (redrawn.has(node) || ('row' in node && isRedrawn(node.parent)));
+    return selection.length > 1 && selection.some(isRedrawn);
+  }
+
+  /** Returns whether a row is below a collapsed one. It then stays selected, but the user can't see that. */
+  hides({ row, parent }: RowNode): boolean {
+    if (!parent || this.#nodes.get(rowId(row))?.parent !== parent) return false;
+    return this.#collapsedKeys.has(parent.row.key) || this.hides(parent);
   }
 
   /**
@@ -296,19 +308,6 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
 
   #contextValue(row: Row): string {
     return computeContextValue(this.#commands, commandRow(row), this.#access, this.#code.rowCause(row));
-  }
-
-  #viewItem({ row, serial }: RowNode): string {
-    return `${this.#contextValue(row)} ${serial}`;
-  }
-
-  /**
-   * The context values of the selected rows, if there are several. VS Code's own `listMultiSelection` also
-   * holds in the menus of other rows, and after the selected ones are gone.
-   */
-  get multiSelection(): readonly string[] {
-    const nodes = this.#treeView?.selection.filter((node) => 'row' in node) ?? [];
-    return nodes.length > 1 ? nodes.map((node) => this.#viewItem(node)) : [];
   }
 
   #arrange(nodes: RowNode[]): RowNode[] {
@@ -374,7 +373,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     item.description = text.description;
     const color = text.color ? new vscode.ThemeColor(text.color) : undefined;
     item.iconPath = new vscode.ThemeIcon(text.icon, color);
-    item.contextValue = this.#viewItem(node);
+    item.contextValue = this.#contextValue(node.row);
     item.accessibilityInformation = { label: text.accessibilityLabel };
     item.tooltip = text.tooltip.join('\n');
     if (this.#hasDetails(node)) item.command = { command: this.#clickCommand, title: '' };
@@ -425,6 +424,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     node.isToggled = true;
     this.#forgetOrder(node);
     this.#collapse(node);
+    if (this.#losesHighlights([node])) pendingWork.track(restoreHighlights()).catch(this.#onFailure);
   }
 
   #collapse({ row: { key } }: RowNode): void {
@@ -553,7 +553,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
       existingNode.row = row;
       return existingNode;
     }
-    const node: RowNode = { row, parent, serial: ++nodeCount };
+    const node: RowNode = { row, parent };
     this.#nodes.set(rowId(row), node);
     return node;
   }
@@ -594,6 +594,12 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     this.#store.dispose();
     this.#nodes.clear();
   }
+}
+
+/** Highlights all selected rows of the list that the user has just clicked. Its selection stays as it is. */
+async function restoreHighlights(): Promise<void> {
+  const toggle = () => vscode.commands.executeCommand('list.toggleSelection');
+  await Promise.all([toggle(), toggle()]);
 }
 
 function isNodeRow({ type }: Row): boolean {

@@ -1,7 +1,6 @@
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../base/disposable.ts';
 import { logText } from '../../base/errors.ts';
-import { isSameJson } from '../../base/json.ts';
 import { systemClock } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import type { Commands } from '../../host/command.ts';
@@ -41,7 +40,6 @@ export class Views extends DisposableStore {
   #connection: ConnectionState | undefined;
   #notice: string | undefined;
   #onlyProblems = false;
-  #multiSelection: readonly string[] = [];
   #countdownTimer: NodeJS.Timeout | undefined;
   #noticeTimer: NodeJS.Timeout | undefined;
   #connectingTimer: NodeJS.Timeout | undefined;
@@ -140,8 +138,13 @@ export class Views extends DisposableStore {
       }
       const wasDeselected = toggledSelection.length < selection.length;
       if (wasDeselected) await vscode.commands.executeCommand('list.toggleSelection');
-      return selection.filter((node) => 'row' in node);
+      return selection.filter((node): node is RowNode => 'row' in node && !tree.hides(node));
     });
+  }
+
+  /** Returns whether a row of any view is below a collapsed one. */
+  hides(node: RowNode): boolean {
+    return Object.values(this.#trees).some(({ tree }) => tree.hides(node));
   }
 
   /** Returns the row with the keyboard's focus, or else a selected one. Leaves the selection as it is. */
@@ -229,7 +232,6 @@ export class Views extends DisposableStore {
     const view = tree.createView(viewIds[name]);
     this.add(onDidLeave(view, () => tree.sortAgain()));
     this.add(tree.onDidLoadRoot(() => this.#update()));
-    this.add(tree.onDidChangeSelection(() => this.#publishMultiSelection()));
     this.add(view.onDidChangeVisibility(() => this.#update()));
     this.add(view.onDidChangeVisibility((event) => this.#reportVisibility(name, event.visible)));
     this.add(
@@ -240,13 +242,6 @@ export class Views extends DisposableStore {
     );
     if (view.visible) this.#reportVisibility(name, true);
     return { tree, view };
-  }
-
-  #publishMultiSelection(): void {
-    const items = Object.values(this.#trees).flatMap(({ tree }) => tree.multiSelection);
-    if (isSameJson(items, this.#multiSelection)) return;
-    this.#multiSelection = items;
-    void vscode.commands.executeCommand('setContext', 'kubesets.multiSelection', items);
   }
 
   #reportVisibility(name: ViewName, visible: boolean): void {

@@ -26,10 +26,11 @@ function received(command: Partial<Command>, ...args: readonly unknown[]): unkno
     deps: () => Promise.resolve({ pages, setTargets: { resolve: () => assert.fail() } }),
     views: {
       highlightedRow: () => Promise.resolve(undefined),
+      hides: ({ row }) => row.key === 'hidden',
       chosenRows: () => assert.fail(),
       askForRows: (_, canPickMany) => Promise.resolve(canPickMany ? ['a', 'b'] : ['a']),
     },
-    log: {} as never,
+    log: { error: () => undefined, info: () => undefined, warn: () => undefined } as never,
   });
   return result;
 }
@@ -48,6 +49,17 @@ test("doesn't ask if a command has its rows, or runs from the palette or a view'
   assert.deepEqual(await received({}, undefined), [undefined]);
   const menus = [{ menu: 'view/title', when: 'true', group: 'navigation' }];
   assert.deepEqual(await received({ rows, menus }, undefined), [undefined]);
+});
+
+test('leaves out the selected rows below a collapsed one', async () => {
+  const [shown, hidden] = [{ row: { key: 'shown' } }, { row: { key: 'hidden' } }];
+  assert.deepEqual(await received({ rows, single: true }, shown, [hidden, shown]), [shown, [shown]]);
+});
+
+test('a command for one row refuses several', async () => {
+  fake.reset();
+  assert.equal(await received({ rows, single: true, title: () => 'Drain' }, 'b', ['a', 'b', 'c']), undefined);
+  assert.match(fake.texts('error').join(), /^Drain works on one row, but 3 are selected/);
 });
 
 test("gets the row for a page's menu or key from the extension, never from the webview", async () => {

@@ -260,7 +260,7 @@ async function treeWithNamespace(onFailure = (error: unknown): unknown => assert
 test("a row's command has no arguments, because VS Code forgets them during an update", async () => {
   const { tree } = await treeWithNamespace();
   const row = { type: 'node', key: 'n1', name: 'n1', ready: true, taints: [] };
-  const { command } = tree.getTreeItem({ row: row as never, parent: undefined, serial: 0 });
+  const { command } = tree.getTreeItem({ row: row as never, parent: undefined });
   assert.ok(command);
   assert.equal(command.arguments, undefined);
 });

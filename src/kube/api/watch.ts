@@ -36,7 +36,7 @@ const SMALLEST_BUFFER = 1024;
 /** The pause between lists if the user can't watch. A slow list lengthens it to a multiple of its time. */
 const POLL_MS = 5_000;
 const POLL_PAUSE_FACTOR = 5;
-/** The permission to watch is tried again after this many lists. */
+/** The permission to watch is tried again after at most this many lists. */
 const POLLS_PER_WATCH = 12;
 
 export interface WatchOptions<T> {
@@ -147,6 +147,8 @@ class WatchRun<T> {
   #wasInterrupted = false;
   #live = false;
   #polled: ErrorData | undefined;
+  /** The number of lists until the next watch. It starts low, because a denial may have been brief. */
+  #pollsPerWatch = 1;
   /** Whether the previous watch request failed at once. */
   #wasBrief = false;
   /** The number of 410 responses that have followed each other at once. The version has then expired. */
@@ -267,6 +269,7 @@ class WatchRun<T> {
     const signal = this.#signal;
     const chunks = await client.stream({ path, query: watchQuery, timeout, isLongLived: !isShort, signal });
     const answered = (request.answered = clock.now());
+    this.#pollsPerWatch = 1;
     this.#becomeLive(undefined);
     const lines = new LineSplitter();
     let bytes = 0;
@@ -312,10 +315,12 @@ class WatchRun<T> {
     this.#version = undefined;
     this.#backoff.reset();
     this.#becomeLive(why);
+    const rounds = this.#pollsPerWatch;
+    this.#pollsPerWatch = Math.min(2 * rounds, POLLS_PER_WATCH);
     for (let round = 1, took = 0; ; round++) {
       await delay(clock, Math.max(POLL_MS, took * POLL_PAUSE_FACTOR), this.#signal);
       // The next attempt starts with the last list.
-      if (round === POLLS_PER_WATCH) return;
+      if (round === rounds) return;
       const started = clock.now();
       await this.#list();
       took = Math.min(clock.now() - started, POLL_MS);

@@ -403,7 +403,7 @@ test('reports a revoked permission, and lists again after it is restored', async
 test('lists regularly after only "watch" was revoked, and watches again after it is restored', async () => {
   await using bench = await new Bench().start();
   await until('it is live', () => bench.is('live'));
-  bench.failures = Array.from({ length: 5 }, () => ({ code: 403, reason: 'Forbidden' }));
+  bench.failures = Array.from({ length: 8 }, () => ({ code: 403, reason: 'Forbidden' }));
   bench.streams[0]?.destroy();
   const isPolled = (): boolean => bench.watched.state.type === 'live' && !!bench.watched.state.polled;
   const after = (what: string, is: () => boolean) => bench.clock.advanceUntil(what, is, 5_000);
@@ -413,6 +413,16 @@ test('lists regularly after only "watch" was revoked, and watches again after it
   assert.ok(isPolled());
   await after('it watches again', () => bench.is('live') && !isPolled());
   assert.ok(!bench.states.some((s) => s.type === 'denied'));
+});
+
+test('watches again within seconds after a brief denial', async () => {
+  await using bench = new Bench();
+  bench.failures = [{ code: 403, reason: 'Forbidden' }];
+  await bench.start();
+  const isPolled = (): boolean => bench.watched.state.type === 'live' && !!bench.watched.state.polled;
+  await until('it polls', isPolled);
+  await bench.clock.advanceUntil('it watches again', () => bench.is('live') && !isPolled(), 1_000);
+  assert.deepEqual(bench.deltas, ['=', '=']);
 });
 
 for (const cut of [502, 504, 'reset'] as const) {

@@ -190,17 +190,19 @@ async function withRecreation(
   const isImmutable =
     causes.length > 0 &&
     causes.every(({ message }) => /updates to statefulset spec|immutable/i.test(message));
-  if (!isImmutable || !hasType(object, types.StatefulSet)) return undefined;
+  const kind = (['StatefulSet', 'DaemonSet'] as const).find((setKind) => hasType(object, types[setKind]));
+  if (!isImmutable || !kind) return undefined;
   const { namespace = defaultNamespace, name } = object;
-  const set = await snapshot.set({ kind: 'StatefulSet', namespace, name });
+  const set = await snapshot.set({ kind, namespace, name });
   const manifest: AnySet = parseDocument(object);
   const [old, next] = [set.raw.spec ?? {}, manifest.spec ?? {}];
   if (next.selector !== undefined && !isSameJson(old.selector, next.selector)) {
     throw invalidError(
-      l10n.t("The selector of StatefulSet {0} can't be changed.", object.name),
-      l10n.t('Restore spec.selector in the manifest, or create a StatefulSet with another name.'),
+      l10n.t("The selector of {0} {1} can't be changed.", kind, name),
+      l10n.t('Restore spec.selector in the manifest, or create a {0} with another name.', kind),
     );
   }
+  if (kind !== 'StatefulSet') return undefined;
   // An apply removes an omitted field only if the last one has set it.
   const { spec: last = {} }: AnySet = lastApplied(set.raw);
   const fields = REPLACEABLE.filter((field) => next[field] !== undefined || last[field] !== undefined);

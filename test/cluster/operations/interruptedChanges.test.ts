@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { CancellationTokenSource } from 'vscode-jsonrpc';
 import { UserError, type ErrorCode } from '../../../src/base/errors.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { SavedSet } from '../../../src/plans/model/savedSet.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
@@ -214,6 +215,21 @@ test('re-creates a set for a removed field, but only if the manifest has no othe
   await apply(text, ['Apply and Re-create']);
   assert.match(fake.texts('dialog').join(), /podManagementPolicy Parallel → OrderedReady.*Helm/s);
   assert.equal(await read('removed', '.spec.podManagementPolicy'), 'OrderedReady');
+});
+
+test('explains the changed selector of a DaemonSet', async () => {
+  const agent = (spec: object) => {
+    const podSpec = { nodeSelector: { pool: 'none' }, containers: [{ name: 'main', image: 'agent:1' }] };
+    return JSON.stringify(workload('DaemonSet', 'agent', { namespace, spec, podSpec }));
+  };
+  await apply(agent({}), ['Apply']);
+  await assert.rejects(
+    apply(agent({ selector: { matchExpressions: [{ key: 'app', operator: 'Exists' }] } }), []),
+    {
+      message: /selector of DaemonSet agent can't be changed/,
+      remedy: /create a DaemonSet with another name/,
+    },
+  );
 });
 
 test('explains a changed selector, and that a manifest reverts Scale', async () => {

@@ -56,6 +56,7 @@ const limits: Readonly<Record<keyof typeof LIMITS, string>> = {
   templateChanges:
     'Five changes of a template within this time are a loop, or ten with kubectl, Helm or Kube Sets',
   creation: 'Volumes are mounted and the sandbox exists',
+  retry: 'The kubelet finds a Secret or ConfigMap that was created late',
   hook: 'A postStart hook finishes',
   pull: 'An image is pulled',
   init: 'An init container finishes. It may also take twice as long as in a ready pod of its set',

@@ -1,6 +1,7 @@
-import { firstValue } from './container.ts';
-import type { ReadLogin, UrlFormat } from './definition.ts';
-import type { Server } from './server.ts';
+import { type Fields, firstValue } from './container.ts';
+import type { Credentials, ReadLogin, UrlFormat } from './definition.ts';
+import { classifyContainers } from './roles.ts';
+import { detectServer, type Server } from './server.ts';
 
 export interface ConnectionString {
   readonly text: string;
@@ -9,11 +10,38 @@ export interface ConnectionString {
   readonly isAddress: boolean;
 }
 
-/** Returns the variables that {@link formatConnectionString} reads from a server. */
+/** Returns whether a container, given as JSON, has an image whose variables for passwords we know. */
+export function hasLogin(container: unknown): boolean {
+  return detectServer(container)?.facts.login !== undefined;
+}
+
+/** Returns the container of a pod spec that clients log in to. A server precedes scripts with its image. */
+export function findLoginServer(podSpec: unknown): { container: Fields; server: Server } | undefined {
+  const known = classifyContainers(podSpec).filter(({ container }) => hasLogin(container));
+  const { container } = known.find(({ role }) => role === 'server') ?? known[0] ?? {};
+  const server = container && detectServer(container);
+  return server && { container, server };
+}
+
+function urlFormatOf({ facts: { connectionString } }: Server): UrlFormat | undefined {
+  return connectionString === 'addresses' ? undefined : connectionString;
+}
+
+/** Returns the variables that {@link credentialsOf} and {@link formatConnectionString} read from a server. */
 export function credentialVariableNames(server: Server): readonly string[] {
-  const { connectionString: format, login = {} } = server.facts;
-  if (!format || format === 'addresses') return [];
-  return [...Object.values(login).flat(), ...(format.variables?.(server) ?? [])];
+  const { login = {} } = server.facts;
+  return [...Object.values(login).flat(), ...(urlFormatOf(server)?.variables?.(server) ?? [])];
+}
+
+function loginOf({ env, facts }: Server): ReadLogin {
+  return (key) => firstValue(env, facts.login?.[key]);
+}
+
+/** Returns the user and the password with which clients log in. */
+export function credentialsOf(server: Server): Credentials {
+  const login = loginOf(server);
+  const ofUrl = urlFormatOf(server)?.credentials(login, server);
+  return ofUrl ?? { username: login('username'), password: login('password') };
 }
 
 /** Returns the connection string for `address` (`host:port`), if the system has a known format. */
@@ -25,7 +53,7 @@ export function formatConnectionString(server: Server, address: string): Connect
 
 /** Returns a URL with the server's credentials. `address` can be a list, if the format allows that. */
 export function formatUrl(format: UrlFormat, server: Server, address: string): ConnectionString {
-  const login: ReadLogin = (key) => firstValue(server.env, server.facts.login?.[key]);
+  const login = loginOf(server);
   const { username, password } = format.credentials(login, server);
   const parts = [username, password].flatMap((part) => (part === undefined ? [] : encodeURIComponent(part)));
   const authority = parts.length === 0 ? address : `${parts.join(':')}@${address}`;

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import type { V1StatefulSet } from '@kubernetes/client-node';
 import type { Cluster } from '../../dev/cluster/cluster.ts';
 import { eventually } from '../../dev/lib/waiting.ts';
 import { connect } from '../../src/cli/connect.ts';
@@ -41,6 +42,7 @@ export const READ_THE_LOG = /\bread the (?:[\w']+ ){0,3}logs?\b/i;
  *   can't agree with the administrator's. `docs/clusters.md` lists these exceptions.
  * - `before` and `step`: commands to run before and after the manifest is applied. They can use the functions
  *   in `steps.sh`.
+ * - `restart`: why the cause may be gone after a restart of the set. Otherwise, it must stay.
  * - `log`: a line that the pods have logged.
  */
 interface CauseCase {
@@ -186,7 +188,7 @@ function agree(one: CauseCase, { admin, viewer }: Answers): boolean {
  * Plays all cases, and waits up to `timeout` ms until `cli status` has named the cause of each, and the
  * viewer agrees. Returns all answers.
  */
-async function playAll(cluster: Cluster, cases: readonly CauseCase[], timeout: number): Promise<Answers> {
+async function playAll(cluster: Cluster, cases: readonly CauseCase[], timeout: number): Promise<AllAnswers> {
   const queue = cases.values();
   await Promise.all(
     Array.from({ length: 6 }, async () => {
@@ -209,14 +211,52 @@ async function playAll(cluster: Cluster, cases: readonly CauseCase[], timeout: n
     seen.viewer.push(...viewer);
     if (!cases.some(isOpen)) break;
   }
+  const restarted = await restartAll(cluster, cases, seen.admin);
   for (const { namespace } of cases) await cluster.removeNamespace(namespace);
+  return { ...seen, restarted };
+}
+
+type AllAnswers = Answers & { readonly restarted: readonly WorkloadStatus[] };
+
+const isProblem = ({ severity }: WorkloadStatus): boolean => severity === 'warning' || severity === 'error';
+
+function staysAfterRestart(one: CauseCase, before: readonly WorkloadStatus[]): boolean {
+  const isNamed = (status: WorkloadStatus) => status.namespace === one.namespace && isExpected(one, status);
+  return one.lines('restart').length === 0 && before.filter(isNamed).some(isProblem);
+}
+
+/** Restarts the broken sets like kubectl, and waits until their causes are named again. */
+async function restartAll(
+  cluster: Cluster,
+  all: readonly CauseCase[],
+  before: readonly WorkloadStatus[],
+): Promise<readonly WorkloadStatus[]> {
+  const cases = all.filter((one) => staysAfterRestart(one, before));
+  const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date().toISOString() };
+  const sets = cases.flatMap(
+    (one) => before.find((status) => status.namespace === one.namespace && isExpected(one, status)) ?? [],
+  );
+  for (const { kind, name, namespace } of sets)
+    await cluster.patch(kind, name, namespace, { spec: { template: { metadata: { annotations } } } });
+  for (const { kind, name, namespace } of sets)
+    await eventually(`the restart of ${namespace}/${name}`, async () => {
+      const set = await cluster.get<V1StatefulSet>(kind, name, namespace);
+      return set?.status?.observedGeneration === set?.metadata?.generation;
+    });
+  const seen: WorkloadStatus[] = [];
+  const isOpen = (one: CauseCase) =>
+    !seen.some((status) => status.namespace === one.namespace && isExpected(one, status));
+  for (const end = Date.now() + 120_000; Date.now() < end; await sleep(3_000)) {
+    seen.push(...(await statuses(cluster.kubeconfig)));
+    if (!cases.some(isOpen)) break;
+  }
   return seen;
 }
 
-/** Defines two tests for each case in a folder of `test/fixtures/causes`, one for each user. */
+/** Defines two tests for each case in a folder of `test/fixtures/causes`, and one about restarts. */
 export function testCauses(cluster: Cluster, folder: string, timeout: number): void {
   const cases = causeCases(folder);
-  let seen: Promise<Answers> | undefined;
+  let seen: Promise<AllAnswers> | undefined;
   for (const one of cases) {
     const answers = async () => answersAbout(one, await (seen ??= playAll(cluster, cases, timeout)));
     test(`names the cause of ${one.namespace}`, async (t) => {
@@ -240,6 +280,18 @@ export function testCauses(cluster: Cluster, folder: string, timeout: number): v
       assertAdvice(one, own.viewer);
     });
   }
+  test('still names each cause after a restart', async (t) => {
+    const { admin, restarted } = await (seen ??= playAll(cluster, cases, timeout));
+    const staying = cases.filter((one) => staysAfterRestart(one, admin));
+    t.diagnostic(`${staying.length} of ${cases.length} cases`);
+    const hidden = staying.flatMap((one) => {
+      const { admin: own } = answersAbout(one, { admin: restarted, viewer: [] });
+      return own.some((status) => isExpected(one, status))
+        ? []
+        : `${one.namespace}: ${own.map(headline).at(-1)}`;
+    });
+    assert.deepEqual(hidden, []);
+  });
 }
 
 function assertAdvice({ lines }: CauseCase, answers: readonly WorkloadStatus[]): void {

@@ -166,10 +166,12 @@ function setHeader(set: SetObject, from: PageSources): Header {
     findings: findingsOf(set, from),
     facts: [
       ...deniedLists(set, from.sources),
+      ...fact(l10n.t('CPU and memory'), row.ready > 0 ? from.service.polls.usage.problem : undefined),
       ...(isInTable || exclusions?.code === explained[0]?.cause.code
         ? []
         : fact(l10n.t('Excluded nodes'), exclusions?.evidence)),
       ...leftClaims(set, from.sources),
+      ...fact(l10n.t('Secrets'), set.secrets.join(', ')),
     ],
   };
 }
@@ -216,7 +218,7 @@ function nodeHeader(node: Node, from: PageSources): Header {
       ...(row.unschedulable ? fact(l10n.t('Drained'), readDrainState(name, from)) : []),
       ...readNode(name, from),
       ...fact(l10n.t('Taints'), row.taints.join(', ')),
-      ...fact(l10n.t('Usage'), ...shareLines(row.usage)),
+      ...fact(l10n.t('Usage'), ...shareLines(row.usage), from.service.polls.usage.problem),
     ],
   };
 }

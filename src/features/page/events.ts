@@ -14,7 +14,7 @@ export interface TypedEvent extends Warning {
   readonly isOfPredecessor?: boolean;
 }
 
-const ORDER: readonly EventLine['type'][] = ['warning', 'resolved', 'normal'];
+const ORDER: readonly EventLine['type'][] = ['warning', 'normal', 'resolved'];
 
 /** Merges repeated events, and sorts them by type, then newest first. `now` is in ms since 1970. */
 export function eventLines(events: readonly TypedEvent[], now: number): readonly EventLine[] {

@@ -111,6 +111,7 @@ function namesAround(set: SetObject, { view }: RowSources): readonly string[] {
     set.manager?.name ?? '',
     ...set.containers,
     ...set.configMaps,
+    ...set.secrets,
     ...neighbors,
     ...pods,
   ];

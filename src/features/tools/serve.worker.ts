@@ -124,7 +124,9 @@ async function inspect<T>(
       const abort = () => stopped.abort(new UserError({ code: 'conflict', message }));
       store.add(sessions.onDidChange(() => isRunning() || abort()));
     } else {
-      session = store.add(new Session({ target: shown.target, client, clock, log }));
+      session = store.add(
+        new Session({ target: shown.target, mayReadSecrets: shown.mayReadSecrets, client, clock, log }),
+      );
       const selected = selectedNamespaces(sessions.settings, shown.store.context);
       session.setNamespaces(namespace === undefined ? selected : [namespace], []);
       session.start();

@@ -3,7 +3,7 @@ import { ifForbidden } from '../../base/errors.ts';
 import { findOption } from '../../base/text.ts';
 import { namesText } from '../../plans/model/changeText.ts';
 import { types } from '../../plans/model/item.ts';
-import { findConfigMaps } from '../../state/needs/references.ts';
+import { findNames } from '../../state/needs/references.ts';
 import { type FixContext, type LocatedContainer, POD_SPEC } from './fixContext.worker.ts';
 import type { Fix } from './protocol.ts';
 
@@ -29,7 +29,7 @@ function textsIn(value: unknown, path: Text['path'], outer: Text['owner'] = {}):
 export async function configurationFix(located: LocatedContainer, context: FixContext): Promise<Fix> {
   const { container, path } = located;
   const { snapshot, set, spec, cause } = context;
-  const names = findConfigMaps({ volumes: spec.volumes, containers: [container] });
+  const names = findNames('ConfigMap', { volumes: spec.volumes, containers: [container] });
   const read = (name: string) =>
     snapshot.find({ ...types.ConfigMap, namespace: set.namespace, name }).catch(ifForbidden(undefined));
   const configMaps = (await Promise.all(names.map(read))).filter((item) => item !== undefined);

@@ -4,7 +4,7 @@ import { parsePodName } from '../../domain/names.ts';
 import { parseQuantity } from '../../domain/quantity.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { findExclusions } from '../../state/needs/placement.ts';
-import { findConfigMaps } from '../../state/needs/references.ts';
+import { findNames } from '../../state/needs/references.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import { dataAt } from '../../systems/configMaps.ts';
 import { type Fields, fieldsOf, type PodIdentity } from '../../systems/container.ts';
@@ -86,7 +86,7 @@ export function configMapsOfServers({
     if (![...containers, ...sidecars].some(isKnown)) return [];
     // An init container may copy a server's files.
     const servers = { ...spec, containers: containers.filter(isKnown) };
-    return findConfigMaps(servers).map((name) => ({ namespace, name }));
+    return findNames('ConfigMap', servers).map((name) => ({ namespace, name }));
   });
 }
 

@@ -1,6 +1,6 @@
 import { isSameJson } from '../../base/json.ts';
 import { claimName } from '../../domain/names.ts';
-import { findConfigMaps } from '../../state/needs/references.ts';
+import { findNames } from '../../state/needs/references.ts';
 import { isPersistent, type Mount } from '../../systems/mounts.ts';
 import type { ContainerStorage } from '../../systems/podStorage.ts';
 import { dataDirectoryKeys, directorySettings, unmountedData } from '../../systems/unmountedData.ts';
@@ -132,7 +132,7 @@ export function* reconfiguredDirectories({ model }: Future): Iterable<Risk> {
     for (const set of sets) {
       const { spec = {} } = set.raw.spec?.template ?? {};
       const keys = spec.containers?.flatMap((container) => dataDirectoryKeys(container, kind, name));
-      const moved = findConfigMaps(spec).includes(name)
+      const moved = findNames('ConfigMap', spec).includes(name)
         ? findMovedDirectories(model, set, isInFile)
         : NOTHING_MOVED;
       const leavesClaims = moved.isInVolume || changes.some(({ path }) => keys?.includes(path[1]));

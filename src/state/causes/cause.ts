@@ -216,6 +216,7 @@ const EVENTS: Readonly<Record<string, readonly [MessageSource, CauseCode]>> = {
   ProvisioningFailed: ['claim', 'provisioning-failed'],
   Unhealthy: ['probe', 'unknown'],
   Evicted: ['pod', 'pod-failed'],
+  SysctlForbidden: ['pod', 'pod-failed'],
 };
 
 function eventMatch({ reason, message }: Extract<Reason, { type: 'event' }>): Match {

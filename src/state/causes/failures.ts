@@ -55,7 +55,7 @@ function locate(
   };
 }
 
-function cachedMatch(reason: Reason, pod: Pod | undefined): Match {
+export function cachedMatch(reason: Reason, pod: Pod | undefined): Match {
   if (reason.type === 'network') return { cause: 'network-not-ready', values: {} };
   if (!pod || !('message' in reason)) return matchReason(reason);
   const known = matches.get(pod);

@@ -23,6 +23,8 @@ export const LIMITS = {
   availability: MINUTE,
   /** Until volumes are mounted and the sandbox exists. */
   creation: 5 * MINUTE,
+  /** Until the kubelet finds a Secret or ConfigMap that was missing. It pauses for up to 2 minutes. */
+  retry: 3 * MINUTE,
   /** Until a postStart hook has finished. */
   hook: 3 * MINUTE,
   pull: 30 * MINUTE,

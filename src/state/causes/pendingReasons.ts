@@ -6,7 +6,7 @@ import { found } from './cause.ts';
 import { LIMITS } from './limits.ts';
 import { innermost } from './messages.ts';
 import type { Reason } from './reason.ts';
-import { schedulingReason, withPortUser } from './scheduling.ts';
+import { schedulingReason, withAddedSelector, withPortUser } from './scheduling.ts';
 import { latestWarning, type PodSources, sinceText } from './sources.ts';
 import { matchMessage } from './table.ts';
 
@@ -38,7 +38,8 @@ export function pendingReasons(pod: Pod, sources: PodSources, now: number): read
   if (!podEvidence) return [scheduler];
   const explained =
     scaleUp(podEvidence, now) ?? schedulingReason(message, podEvidence, sources.nodes, hasUnreadVolume);
-  return [withPortUser(explained ?? scheduler, pod, podEvidence.portUser)];
+  const reason = withAddedSelector(explained ?? scheduler, pod, podEvidence.addedSelector);
+  return [withPortUser(reason, pod, podEvidence.portUser)];
 }
 
 /** Returns what is known about the nodes that a pod's volumes allow. A pending claim has no volume yet. */

@@ -28,6 +28,7 @@ import {
   type ObservedPod,
   restartLoop,
 } from './containerReasons.ts';
+import { withCreatedObjects } from './createdObjects.ts';
 import { LIMITS } from './limits.ts';
 import { withNetworkReason } from './networkReasons.ts';
 import { withOutdatedObject } from './outdatedReasons.ts';
@@ -94,7 +95,7 @@ function analyzePod(
       state: facts.state === 'terminating' ? 'terminating' : 'notReady',
       reasons: [leaving, ...facts.reasons],
     };
-  const observed = withNetworkReason(pod, facts, sources);
+  const observed = withNetworkReason(pod, withCreatedObjects(facts, podEvidence, now), sources);
   const logged = withMistake(withLogReason(pod, observed, podEvidence, now), podEvidence);
   const explained = withFirstStart(pod, observed, logged, now);
   const joining = joiningNode(pod, explained, sources, now);

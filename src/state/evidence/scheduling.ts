@@ -1,3 +1,5 @@
+import type { V1StatefulSet } from '@kubernetes/client-node';
+import { ifForbidden } from '../../base/errors.ts';
 import { scaleUp } from '../causes/pendingReasons.ts';
 import { findSpreadKeys } from '../needs/antiAffinity.ts';
 import { volumeTermsOf } from '../needs/volumeNodes.ts';
@@ -26,6 +28,7 @@ export async function readSchedulingEvidence(
   const siblings = spreadKeys.length > 0 ? reads.session.store.podsOf(pod.meta.owner?.uid ?? '') : [];
   return {
     placement: placementSpec(raw.spec),
+    addedSelector: await readAddedSelector(reads, pod, raw.spec?.nodeSelector),
     spreadKeys,
     siblingNodes: siblings.flatMap(({ nodeName, phase }) => (hasEnded(phase) ? [] : (nodeName ?? []))),
     schedulerName: raw.spec?.schedulerName,
@@ -36,6 +39,23 @@ export async function readSchedulingEvidence(
     outdatedPeer: await findOutdatedPeer(reads, pod, raw, shortages, volumes),
     portUser: await findPortUser(reads, pod, raw, volumes),
   };
+}
+
+/** Compares a pod's nodeSelector with that of its own revision, because the template may have changed. */
+async function readAddedSelector(
+  reads: Reads,
+  { meta: { namespace, owner }, revision, conditions }: Pod,
+  selector: Readonly<Record<string, string>> | undefined,
+): Promise<readonly string[]> {
+  if (!selector || !owner || !conditions.some(({ message }) => message?.includes('selector'))) return [];
+  const name = owner.kind === 'DaemonSet' ? `${owner.name}-${revision}` : revision;
+  const read = await reads.request(`controllerrevision/${name}`, ({ apps }) =>
+    apps.readNamespacedControllerRevision({ namespace, name }).catch(ifForbidden(undefined)),
+  );
+  const template = (read?.data as V1StatefulSet | undefined)?.spec?.template.spec;
+  if (!template) return [];
+  const added = Object.entries(selector).filter(([key]) => template.nodeSelector?.[key] === undefined);
+  return added.map((label) => label.join('='));
 }
 
 async function readVolumes(

@@ -2,7 +2,7 @@ import { ifForbidden, withRemedy } from '../../base/errors.ts';
 import type { TypedClients } from '../../kube/api/typedClients.ts';
 import { LIMITS } from '../causes/limits.ts';
 import type { Pod, SetObject } from '../objects/objects.ts';
-import { changedFields, isSameTemplate } from '../objects/templateChange.ts';
+import { changedFields, RESTARTED_AT } from '../objects/templateChange.ts';
 import { time, trimWarning } from '../objects/trim.ts';
 import { type Reads, selectorText } from './reads.ts';
 
@@ -58,11 +58,12 @@ export async function investigateHistory(reads: Reads, set: SetObject): Promise<
   });
   const [last, before] = own.toSorted((a, b) => b.revision - a.revision);
   const lastChange = last && before ? changedFields(before.data, last.data) : [];
-  const equivalents = own
-    .filter(({ data }) => isSameTemplate(data, last?.data))
-    .map(({ metadata }) => metadata?.name ?? '');
+  const changesSince = own.map(({ metadata, data }) => ({
+    name: metadata?.name ?? '',
+    fields: changedFields(data, last?.data).filter((field) => !field.endsWith(RESTARTED_AT)),
+  }));
   const hash = last?.metadata?.labels?.['controller-revision-hash'];
-  store.setHistory(set, { generation, hash, revisions, lastChange, equivalents });
+  store.setHistory(set, { generation, hash, revisions, lastChange, changesSince });
 }
 
 /** With OrderedReady, the controller deletes an outdated pod only while all pods are ready. */

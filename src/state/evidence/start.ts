@@ -11,6 +11,7 @@ import type { ContainerRun, LogTail, PodEvidence, VolumeFacts } from '../objects
 import { time } from '../objects/trim.ts';
 import { readLogs } from './logs.ts';
 import { mentionedSet } from './mentionedSets.ts';
+import { readMissingObjects } from './missingObjects.ts';
 import { type Reads, selectorText, TIMEOUT_MS } from './reads.ts';
 
 // Reads why a pod that has a node isn't ready.
@@ -30,6 +31,7 @@ export async function readStartEvidence(
   const logs = await readLogs(reads, pod, runs);
   return {
     logs,
+    missingObjects: await readMissingObjects(reads, pod, warnings),
     lint: await lintSet(reads, pod, logs, warnings),
     mentionedSet: await mentionedSet(pod, logs, reads.session.store, (namespace, name) =>
       readServiceOwners(reads, namespace, name),

@@ -31,9 +31,10 @@ export function findPodReferences(spec: Json<V1PodSpec> | undefined): readonly P
   return [...allContainers.flatMap(variableReferences), ...volumeReferences(volumes, mounts)];
 }
 
-export function findConfigMaps(spec: Json<V1PodSpec> | undefined): readonly string[] {
-  const configMaps = findPodReferences(spec).filter(({ kind }) => kind === 'ConfigMap');
-  return [...new Set(configMaps.map(({ name }) => name))];
+/** Returns the names of the ConfigMaps or of the Secrets that a pod's containers read. */
+export function findNames(kind: PodReference['kind'], spec: Json<V1PodSpec> | undefined): readonly string[] {
+  const references = findPodReferences(spec).filter((reference) => reference.kind === kind);
+  return [...new Set(references.map(({ name }) => name))];
 }
 
 /**

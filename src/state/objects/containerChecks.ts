@@ -1,6 +1,6 @@
 import type { V1Container, V1ContainerStatus, V1Pod, V1Probe, V1Volume } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
-import { findConfigMaps } from '../needs/references.ts';
+import { findNames } from '../needs/references.ts';
 import type { ContainerChecks, KillingProbe, Mount, TimedRun } from './podEvidence.ts';
 import { time } from './trim.ts';
 
@@ -15,7 +15,7 @@ export function containerChecks({ spec, status }: Json<V1Pod>): Readonly<Record<
     const { name = '', lifecycle, readinessProbe } = container;
     const { periodSeconds = 10, timeoutSeconds = 1, failureThreshold = 3 } = readinessProbe ?? {};
     const own = statuses.find((reported) => reported.name === name);
-    const configMaps = findConfigMaps({ containers: [container], volumes: spec?.volumes });
+    const configMaps = findNames('ConfigMap', { containers: [container], volumes: spec?.volumes });
     const checks = {
       image: container.image,
       mounts: mountsOf(container, spec?.volumes ?? []),

@@ -79,6 +79,7 @@ export interface SetBase {
   readonly ports: readonly PortFacts[];
   readonly containers: readonly string[];
   readonly configMaps: readonly string[];
+  readonly secrets: readonly string[];
   /** The name of the Secret that *Apply Manifest* generates. */
   readonly generatedSecret?: string;
 }
@@ -98,6 +99,8 @@ export interface StatefulSet extends SetBase {
   readonly whenDeleted: string;
   /** Set if its pods run a system that is known to stop without a majority of them. */
   readonly needsMajority?: true;
+  /** Set if a container has the image of a system whose variables for passwords we know. */
+  readonly hasLogin?: true;
   readonly status: {
     readonly observedGeneration: number;
     readonly replicas: number;

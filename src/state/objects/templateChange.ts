@@ -1,7 +1,3 @@
-import type { V1StatefulSet } from '@kubernetes/client-node';
-import { isSameJson } from '../../base/json.ts';
-import type { Json } from '../../kube/api/types.ts';
-
 /**
  * Returns the fields that differ between the `data` of two ControllerRevisions, such as
  * `containers[db].env[LEVEL].value`. Only images have their values, because others can be credentials.
@@ -20,16 +16,6 @@ export function changedFields(before: unknown, after: unknown): readonly string[
 
 export const RESTARTED_AT = 'kubectl.kubernetes.io/restartedAt';
 
-/** Returns whether the `data` of two ControllerRevisions is equal, apart from the time of a restart. */
-export function isSameTemplate(one: unknown, other: unknown): boolean {
-  return isSameJson(withoutRestart(one), withoutRestart(other));
-}
-
-function withoutRestart(data: unknown): unknown {
-  const { metadata, spec } = (data as Json<V1StatefulSet> | undefined)?.spec?.template ?? {};
-  return { ...metadata, annotations: { ...metadata?.annotations, [RESTARTED_AT]: '' }, spec };
-}
-
 function* leaves(value: unknown, path: string): Generator<readonly [path: string, value: string]> {
   if (typeof value !== 'object' || value === null) {
     yield [path, String(value)];
@@ -39,7 +25,12 @@ function* leaves(value: unknown, path: string): Generator<readonly [path: string
     // The name of an item is part of its path.
     if ('name' in value && !path.endsWith(']')) yield [`${path}.name`, String(value.name)];
   } else if (value.every(hasName)) {
-    for (const item of value) yield* leaves(item, `${path}[${item.name}]`);
+    for (const item of value) {
+      const itemPath = `${path}[${item.name}]`;
+      const fields = [...leaves(item, itemPath)];
+      // An item can consist of its name, as those of imagePullSecrets do.
+      yield* fields.length > 0 ? fields : [[itemPath, ''] as const];
+    }
   } else {
     yield [path, JSON.stringify(value)];
   }

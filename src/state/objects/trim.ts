@@ -18,9 +18,10 @@ import type {
 import { maskCredentials } from '../../base/mask.ts';
 import { ROLE_LABELS } from '../../domain/podLabels.ts';
 import type { Json } from '../../kube/api/types.ts';
+import { hasLogin } from '../../systems/connectionStrings.ts';
 import { votingSystem } from '../../systems/members.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../needs/claims.ts';
-import { findConfigMaps, findGeneratedSecret } from '../needs/references.ts';
+import { findGeneratedSecret, findNames } from '../needs/references.ts';
 import { literalCredentials } from './credentials.ts';
 import { intern, internValue } from './intern.ts';
 import { detectManager } from './managers.ts';
@@ -284,6 +285,7 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
     whenScaled: spec?.persistentVolumeClaimRetentionPolicy?.whenScaled ?? 'Retain',
     whenDeleted: spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted ?? 'Retain',
     ...(votingSystem(spec?.template?.spec?.containers) && { needsMajority: true }),
+    ...(spec?.template?.spec?.containers?.some(hasLogin) && { hasLogin: true }),
     status: {
       observedGeneration: status?.observedGeneration ?? 0,
       replicas: status?.replicas ?? 0,
@@ -316,7 +318,8 @@ function trimSet(kind: string, set: Json<V1StatefulSet> | Json<V1DaemonSet>): Se
     minReadySeconds: spec?.minReadySeconds ?? 0,
     ports: trimPorts(podSpec),
     containers: containerNames(podSpec),
-    configMaps: findConfigMaps(podSpec),
+    configMaps: findNames('ConfigMap', podSpec),
+    secrets: findNames('Secret', podSpec),
     ...(secret && { generatedSecret: secret.name }),
   };
 }

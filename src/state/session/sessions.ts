@@ -491,6 +491,7 @@ export class Sessions implements Disposable {
     const { env, clock, log } = this.#deps;
     const client = new Client(target, { env, clock, log, isReadOnly: () => this.isReadOnly(target.context) });
     const session = new Session({
+      mayReadSecrets: () => this.settings.readSecrets !== false,
       target,
       clusterId: this.#renewals.chooseId(target, known),
       client,

@@ -28,7 +28,7 @@ export const cassandra: SystemDefinition = {
     },
   ],
   bitnami: { dataDirectory: '/bitnami/cassandra/data' },
-  login: { password: ['CASSANDRA_PASSWORD'] },
+  login: { username: ['CASSANDRA_USER'], password: ['CASSANDRA_PASSWORD'] },
   keepsFirstPassword: true,
   // The commit log is beside the tables, but a regular shutdown writes it to them.
   data: { findSubfolder: () => 'data', upgradesStepwise: true },

@@ -92,7 +92,7 @@ export const kafka: SystemDefinition = {
     dataSettings: ['log.dirs', 'KAFKA_CFG_LOG_DIRS', 'KAFKA_LOG_DIRS'],
     unsupportedNames: [zooKeeperMode],
   },
-  login: { password: ['KAFKA_CLIENT_PASSWORDS'] },
+  login: { username: ['KAFKA_CLIENT_USERS'], password: ['KAFKA_CLIENT_PASSWORDS'] },
   // A broker takes each directory for a partition (strimzi/strimzi-kafka-operator#1307).
   data: { failsOnLostAndFound: ({ env }) => env.get('KAFKA_PROCESS_ROLES') !== 'controller' },
   members: {

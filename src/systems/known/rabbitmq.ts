@@ -28,7 +28,7 @@ export const rabbitmq: SystemDefinition = {
     },
   ],
   bitnami: { dataDirectory: '/bitnami/rabbitmq/mnesia' },
-  login: { password: ['RABBITMQ_DEFAULT_PASS'] },
+  login: { username: ['RABBITMQ_DEFAULT_USER'], password: ['RABBITMQ_DEFAULT_PASS'] },
   keepsFirstPassword: true,
   data: { mayBeCache: true },
   members: { findPeers: true, isVoter: () => true },

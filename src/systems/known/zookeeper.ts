@@ -56,7 +56,7 @@ export const zookeeper: SystemDefinition = {
     heap: { ...heap, variable: 'ZOO_HEAP_SIZE' },
     foreignNames: [{ names: /^ZOO_MY_ID$/, use: 'ZOO_SERVER_ID' }],
   },
-  login: { password: ['ZOO_CLIENT_PASSWORD'] },
+  login: { username: ['ZOO_CLIENT_USER'], password: ['ZOO_CLIENT_PASSWORD'] },
   data: { findSubfolder: () => 'version-2' },
   members: {
     findPeers: true,

@@ -23,6 +23,8 @@ interface Suspect {
   /** The UID of the pod, or else that of the set. */
   readonly uid: string;
   readonly member?: string;
+  /** If set, each generation of the set is investigated without the usual pause. */
+  readonly generation?: number;
   /** The time (ms) until the first investigation. */
   readonly delay: number;
   /** Whether the pod blocks a rolling update for an unknown reason. */
@@ -41,7 +43,9 @@ function suspectPod(row: PodRow): readonly Suspect[] {
 
 function suspectTemplate(row: SetRow | PodRow): readonly Suspect[] {
   if (row.set && row.needsCurrentHash) return [{ uid: row.set.uid, delay: 0 }];
-  return isSetRow(row) && row.needsHistory ? [{ uid: row.set.uid, delay: STARTING_DELAY_MS }] : [];
+  if (!isSetRow(row)) return [];
+  if (row.comparesRevisionsOf) return [{ uid: row.set.uid, generation: row.comparesRevisionsOf, delay: 0 }];
+  return row.needsHistory ? [{ uid: row.set.uid, delay: STARTING_DELAY_MS }] : [];
 }
 
 function findSuspectsInSet(row: SetRow): readonly Suspect[] {
@@ -114,7 +118,7 @@ export class Investigations extends DisposableStore implements RowPoll {
     const targets = new Map<string, SuspectTarget>();
     for (const suspect of suspects) {
       if (targets.size === MAX_PODS) break;
-      const id = `${suspect.uid}/${suspect.member ?? ''}`;
+      const id = `${suspect.uid}/${suspect.member ?? suspect.generation ?? ''}`;
       // A pod can be a suspect of its own row and of that of its set.
       if (!targets.has(id)) targets.set(id, { ...suspect, id });
     }

@@ -1,4 +1,5 @@
-import { hasCode } from '../../base/errors.ts';
+import * as l10n from '@vscode/l10n';
+import { type ErrorData, hasCode } from '../../base/errors.ts';
 import { memo } from '../../base/memo.ts';
 import { compareNames } from '../../domain/names.ts';
 import { parseQuantity } from '../../domain/quantity.ts';
@@ -29,6 +30,7 @@ export class PodUsage implements RowPoll {
   readonly #context: PollContext;
   readonly #poller: Poller<Target, Metrics>;
   #metrics: Metrics = new Map();
+  #problem: string | undefined;
   /** The rows with their usage, cached until the next request. */
   #rows = new WeakMap<Row, Row>();
 
@@ -38,9 +40,14 @@ export class PodUsage implements RowPoll {
     this.#poller = new Poller(context, {
       name: 'Metrics',
       read: () => readMetrics(session.client, session.namespaces),
-      apply: (outcome) => this.#replace(outcome.type === 'answered' ? outcome.value : new Map()),
+      apply: (outcome) => this.#replace(outcome),
       pause: pauseAfter,
     });
+  }
+
+  /** Why there is no usage, if the latest read has failed. */
+  get problem(): string | undefined {
+    return this.#problem;
   }
 
   follow(screen: Screen): void {
@@ -73,9 +80,12 @@ export class PodUsage implements RowPoll {
     return node && daemonSetUsage(this.#metrics, node, store.podsOn(node.meta.name));
   }
 
-  #replace(metrics: Metrics): void {
-    const hasChanged = metrics.size > 0 || this.#metrics.size > 0;
+  #replace(outcome: Outcome<Metrics>): void {
+    const metrics: Metrics = outcome.type === 'answered' ? outcome.value : new Map();
+    const problem = outcome.type === 'failed' ? problemText(outcome.error) : undefined;
+    const hasChanged = metrics.size > 0 || this.#metrics.size > 0 || problem !== this.#problem;
     this.#metrics = metrics;
+    this.#problem = problem;
     this.#rows = new WeakMap();
     if (hasChanged) this.#context.changed();
   }
@@ -83,6 +93,11 @@ export class PodUsage implements RowPoll {
   dispose(): void {
     this.#poller.dispose();
   }
+}
+
+function problemText({ code, message }: ErrorData): string {
+  if (code === 'not-found') return l10n.t('Unknown: the cluster has no Metrics API, such as metrics-server.');
+  return l10n.t("Unknown: the Metrics API couldn't be read. {0}", message);
 }
 
 function showsUsage({ visibleViews, expanded, onPages }: Screen): boolean {

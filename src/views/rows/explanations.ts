@@ -107,7 +107,14 @@ function progressNote({ set, unready }: SetRow, sources: RowSources): Cause | un
   const { member, reason, podUid } = unready;
   if (
     reason?.type === 'found' &&
-    ['node-leaving', 'first-start', 'still-starting', 'not-listening-yet', 'stopping'].includes(reason.cause)
+    [
+      'node-leaving',
+      'first-start',
+      'still-starting',
+      'not-listening-yet',
+      'stopping',
+      'object-created',
+    ].includes(reason.cause)
   )
     return lookUpCause(reason);
   if (reason?.type === 'settling') {

@@ -1,10 +1,19 @@
 import * as l10n from '@vscode/l10n';
-import { type Cause, found, lookUpCause, withHint } from '../../state/causes/cause.ts';
+import { type Cause, found, lookUpCause, withFact, withHint } from '../../state/causes/cause.ts';
 import { isProblem } from '../../state/causes/podReasons.ts';
 import { causeTypes } from '../../state/causes/table.ts';
+import { fieldsOfCause } from '../../state/causes/templateFields.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
 import { fullVolumeCause } from '../text/volumeText.ts';
-import { isMember, isSetRow, type NamespaceRow, type NodeRow, type Row, type SetRow } from './rows.ts';
+import {
+  isMember,
+  isSetRow,
+  type NamespaceRow,
+  type NodeRow,
+  type Row,
+  type SetRow,
+  type UnreadyMember,
+} from './rows.ts';
 
 /** Returns why a set, pod or incident needs attention, or undefined if it is healthy or progressing. */
 export function rowCause(row: Row): Cause | undefined {
@@ -45,15 +54,22 @@ function setCause(row: SetRow): Cause | undefined {
     return (
       claimCause(row) ?? (row.problem ? lookUpCause(row.problem) : rollout && withLastChange(rollout, row))
     );
-  const cause = lookUpCause(unready.reason ?? found('unknown', { message: l10n.t('Not ready') }));
-  const evidence = `${unready.member}: ${cause.evidence}`;
-  if (dependsOnTemplate(cause)) {
-    // The template was corrected, so the pod's own cause no longer needs a remedy or details.
+  const cause = memberCause(unready);
+  if (dependsOnTemplate(cause) && row.mayBeCorrected) {
     if (rollout?.code === 'rollout-blocked')
       return { ...rollout, evidence: `${unready.member}: ${cause.summary}` };
-    if (row.awaitsDeletion) return { ...withDeletion(cause, unready.state), evidence };
+    if (row.updatesOnDelete) return withDeletion(cause, unready.state);
   }
-  return { ...(isOutsideTemplate(cause) ? cause : withLastChange(cause, row)), evidence };
+  if (isOutsideTemplate(cause)) return cause;
+  // A new pod can still help a running program, for example by reading its configuration again.
+  if (rollout?.code === 'rollout-blocked' && !fieldsOfCause(cause.code))
+    return withFact(cause, l10n.t('The rollout waits for this pod. Unblock Rollout would replace it.'));
+  return withLastChange(cause, row);
+}
+
+function memberCause({ member, reason }: Pick<UnreadyMember, 'member' | 'reason'>): Cause {
+  const cause = lookUpCause(reason ?? found('unknown', { message: l10n.t('Not ready') }));
+  return { ...cause, evidence: `${member}: ${cause.evidence}` };
 }
 
 /** Taints and the place of a volume are outside the template, but its tolerations and selectors aren't. */
@@ -196,10 +212,10 @@ export interface PodCause {
 
 /** Returns the causes of a set apart from that of {@link rowCause}, each once. */
 export function otherCauses(row: SetRow): readonly PodCause[] {
-  const ofMembers = (row.unready?.otherProblems ?? []).map(({ member, reason, podUid }) => {
-    const cause = lookUpCause(reason);
-    return { cause: { ...cause, evidence: `${member}: ${cause.evidence}` }, podUid };
-  });
+  const { unready } = row;
+  const isReplaced = unready?.isProblem && rowCause(row)?.code === 'rollout-blocked';
+  const problems = [...(isReplaced ? [unready] : []), ...(unready?.otherProblems ?? [])];
+  const ofMembers = problems.map((problem) => ({ cause: memberCause(problem), podUid: problem.podUid }));
   const ofSet = [claimCause(row), row.problem && lookUpCause(row.problem), fullVolumeCause(row.fullVolume)];
   const shown = [rowCause(row)?.code, ...ofMembers.map(({ cause }) => cause.code)];
   const more = ofSet.filter((cause) => cause !== undefined).filter(({ code }) => !shown.includes(code));

@@ -72,6 +72,8 @@ export interface IncidentRow extends RowBase {
 }
 
 export interface UnreadyMember {
+  /** Set if the reason names the member's node, or counts all nodes that have it. */
+  readonly namesNodes?: true;
   /** The name of the pod. For a DaemonSet, the name of the pod's node, or else a number of pods. */
   readonly member: string;
   /** False while the pod is being created, started or replaced. */
@@ -104,8 +106,10 @@ export interface WholeSetFacts {
   readonly followsChange?: true;
   /** True if only a restart tells the unready pod's template from the one that worked. */
   readonly followsRestart?: true;
-  /** Set if the unready pod keeps an old template until it is deleted (OnDelete). */
-  readonly awaitsDeletion?: true;
+  /** The generation whose revisions decide `mayBeCorrected`. Set if the unready pod keeps an old template. */
+  readonly comparesRevisionsOf?: number;
+  /** Set if the unready pod keeps an old template, and the new one changes what its cause is about. */
+  readonly mayBeCorrected?: true;
 }
 
 interface SetRowBase extends WorkloadRow, WholeSetFacts {
@@ -139,6 +143,7 @@ export interface StatefulSetRow extends SetRowBase {
   readonly holdsUpdate?: true;
   readonly hasClaims?: true;
   readonly needsMajority?: true;
+  readonly hasLogin?: true;
 }
 
 export interface DaemonSetRow extends SetRowBase {

@@ -1,8 +1,12 @@
-import { lookUpCause } from '../../state/causes/cause.ts';
+import * as l10n from '@vscode/l10n';
+import { found, lookUpCause, matchReason } from '../../state/causes/cause.ts';
+import { cachedMatch } from '../../state/causes/failures.ts';
 import { isNodeFailure, isProblem, needsEvidence } from '../../state/causes/podReasons.ts';
 import type { Reason } from '../../state/causes/reason.ts';
+import { reasonText } from '../../state/causes/reasonText.ts';
 import { SETTLED, WORST_FIRST } from '../../state/members/memberState.ts';
 import type { MemberStatus } from '../../state/members/memberStatus.ts';
+import type { NodeMember } from '../../state/members/nodeMembers.ts';
 import type { StateFacts } from '../../state/members/podState.ts';
 import type { StoreView } from '../../state/store/storeView.ts';
 import type { MemberProblem, UnreadyMember } from './rows.ts';
@@ -61,6 +65,22 @@ export function unready<P extends MemberStatus>(
       ...(otherProblems.length > 0 && { otherProblems }),
     },
   };
+}
+
+/** Like {@link unready}, for a DaemonSet. The scheduler judges each pod on one node, so this counts them. */
+export function unreadyNodes(all: readonly NodeMember[], view: StoreView): ReturnType<typeof unready> {
+  const { unready: first } = unready(all, ({ node }) => node, false, view);
+  if (!first?.reason) return first ? { unready: first } : {};
+  const { cause, values } = matchReason(first.reason);
+  if (values['nodes'] === undefined) return { unready: first };
+  const count = all.filter(({ state, reasons: [reason], pod }) => {
+    const other = state === 'pending' && reason && cachedMatch(reason, pod);
+    return other && other.cause === cause && other.values['resource'] === values['resource'];
+  }).length;
+  const nodes = count > 1 ? l10n.t('{0} nodes', count) : first.member;
+  const counted = found(cause, { ...values, nodes }, reasonText(first.reason));
+  const { situation } = first.reason;
+  return { unready: { ...first, reason: { ...counted, ...(situation && { situation }) }, namesNodes: true } };
 }
 
 /** Returns 0 for a member on a failed node, 1 for other problems, and 2 for the rest. */

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../base/visible.ts';
-import { type Cause, causeText } from '../../state/causes/cause.ts';
+import { causeText } from '../../state/causes/cause.ts';
 import { reasonText, stateText } from '../../state/causes/reasonText.ts';
 import type { UnhealthyContainer } from '../../state/members/podState.ts';
 import { managerText } from '../../state/objects/managers.ts';
@@ -245,7 +245,8 @@ function setText(row: SetRow): RowText {
   const { set, unready } = row;
   const cause = rowCause(row);
   const failing = unready?.isProblem ? unready : undefined;
-  const problem = isCorrected(cause) ? undefined : failing;
+  // The pod's own cause would make a correction look failed, so it then comes second.
+  const [problem, oldProblem] = cause?.code === 'rollout-blocked' ? [undefined, failing] : [failing];
   const blocked = blockedText(row, problem);
   const progress = progressText(row);
   const others = unready?.otherProblems ?? [];
@@ -255,7 +256,14 @@ function setText(row: SetRow): RowText {
   const plain = {
     noun: set.kind,
     label: set.name,
-    description: join(problem?.member, ...moreCauses, blocked, progress, nearText(row)),
+    description: join(
+      memberName(problem),
+      ...moreCauses,
+      blocked,
+      oldPodText(oldProblem),
+      progress,
+      nearText(row),
+    ),
     icon: SET_ICONS[row.type],
     tooltip: [
       `${set.kind} ${set.namespace}/${set.name}`,
@@ -282,9 +290,12 @@ function setText(row: SetRow): RowText {
   return { ...text, description, ...severityIcon(row) };
 }
 
-/** After the template has been corrected, the pod's own cause would make the correction look failed. */
-function isCorrected(cause: Cause | undefined): boolean {
-  return cause?.code === 'rollout-blocked';
+function memberName(problem: UnreadyMember | undefined): string | undefined {
+  return problem?.namesNodes ? undefined : problem?.member;
+}
+
+function oldPodText(problem: UnreadyMember | undefined): string {
+  return problem ? l10n.t('old pod: {0}', memberText(problem, causeText)) : '';
 }
 
 function severityIcon(row: Row): Partial<Pick<RowText, 'icon' | 'color'>> {

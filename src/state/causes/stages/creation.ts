@@ -93,6 +93,11 @@ export const creation = {
         : { kind, name, verb: `get ${resource}s`, isNamespaced: true };
     },
   }),
+  'object-created': defineCause<{ kind: string; name: string }>({
+    summary: ({ kind, name }) => l10n.t('{0} "{1}" exists now', KINDS[kind] ?? kind, name),
+    remedy: () => l10n.t('Wait. The kubelet tries again within about 2 minutes.'),
+    isNormal: true,
+  }),
   'pod-security': defineCause<{ level: string; why: string }>({
     messages: from('admission', /violates PodSecurity "(?<level>[\w-]+)(?::[^" ]*)?": (?<why>.+)/s),
     // The evidence has the details in parentheses.

@@ -33,6 +33,13 @@ export const lifecycle = {
     summary: ({ count, resource }) => l10n.t('Evicted {0} times: {1}', count, resource),
     remedy: () => l10n.t("Raise the pod's limit for this resource, or free up the node."),
   }),
+  'sysctl-forbidden': defineCause<{ name: string }>({
+    // forbidden sysctl: "net.core.somaxconn" not allowlisted
+    messages: from('pod', /forbidden sysctl: "(?<name>[^"]+)" not (?:allow|white)listed/),
+    summary: ({ name }) => l10n.t('Sysctl not allowed: {0}', name),
+    remedy: () =>
+      l10n.t("Remove it from the pod's securityContext, or add it to the kubelet's allowedUnsafeSysctls."),
+  }),
   'pod-failed': defineCause<{ message: string }>({
     summary: ({ message }) => message,
     remedy: () => l10n.t("Check the pod's events. Its controller re-creates it."),
@@ -93,7 +100,9 @@ export const lifecycle = {
   'rollout-blocked': defineCause<{ pod: string }>({
     summary: ({ pod }) => l10n.t('Rollout blocked by outdated pod {0}', pod),
     remedy: () =>
-      l10n.t("Use Unblock Rollout. The controller doesn't replace an outdated pod that isn't ready."),
+      l10n.t(
+        "If the new template corrects this pod's problem, use Unblock Rollout. The controller doesn't replace an outdated pod that isn't ready.",
+      ),
     command: 'unblockRollout',
   }),
   'rollout-failed': defineCause<{ pod: string }>({

@@ -51,6 +51,15 @@ export const placement = {
     remedy: () => l10n.t("Label a node, or correct the pod template's nodeSelector or node affinity."),
     fix: 'nodeSelector',
   }),
+  'selector-added': defineCause<{ label: string }>({
+    summary: ({ label }) => l10n.t('Admission adds node selector {0}', label),
+    remedy: (_, { isTiedToNode }) =>
+      isTiedToNode
+        ? l10n.t(
+            "Add it to the pod template's nodeSelector, so that the DaemonSet skips the other nodes. If it comes from the namespace, use another namespace to run on all nodes.",
+          )
+        : l10n.t("Label a node, or change the selector's source, such as the namespace or a RuntimeClass."),
+  }),
   'node-cordoned': defineCause<{ node: string }>({
     summary: ({ node }) => l10n.t('Node {0} is cordoned', node),
     remedy: () => l10n.t('Uncordon the node when its maintenance is over.'),

@@ -21,7 +21,7 @@ function event(type: TypedEvent['type'], name: string, message: string, minutesA
 const lines = (...events: readonly TypedEvent[]): readonly string[] =>
   eventLines(events, 0).map(({ objects, message, count, age }) => `${objects}: ${message} ×${count} ${age}`);
 
-test('lists current warnings first, then resolved ones, and merges repeats across pods', () => {
+test('lists current warnings first, and resolved ones last, and merges repeats across pods', () => {
   const repeated = event('warning', 'db-10', 'db-10 failed', 9);
   assert.deepEqual(
     lines(
@@ -35,8 +35,8 @@ test('lists current warnings first, then resolved ones, and merges repeats acros
     [
       'db-2: other ×2 4m',
       'db-2, db-10: db-2 failed (and 1 similar) ×4 5m',
-      'db-0: no node ×2 3m',
       'db: scaled ×2 2m',
+      'db-0: no node ×2 3m',
     ],
   );
 });

@@ -548,6 +548,7 @@ describe('a pod without a node', () => {
       const { cause } = explain(set, [pending(set, 'node(s) had untolerated taint')], {
         nodes,
         evidence: { placement: { tolerations: [] } },
+        history: { generation: 1, revisions: [], changesSince: [{ name: 'r1', fields: ['tolerations'] }] },
       });
       return [cause?.command, cause?.fix];
     };

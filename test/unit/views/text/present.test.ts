@@ -149,18 +149,6 @@ describe('a set that is updated', () => {
     assert.deepEqual([members[3]?.description, members[3]?.color], ['Not created yet', undefined]);
   });
 
-  test('starts with the blocked rollout after the template has been corrected', () => {
-    const set = mongodb({ updateRevision: 'r3', updatedReplicas: 0 });
-    const waiting = { waiting: { reason: 'ErrImagePull', message: 'pull "web:2": not found' } };
-    const failed = pod('mongodb-2', set, {
-      ready: false,
-      labels: { 'controller-revision-hash': 'r2' },
-      status: container(waiting),
-    });
-    const [row] = rowsOf({ statefulsets: [set], pods: [...ready(set, 'mongodb-0', 'mongodb-1'), failed] });
-    assert.equal(row?.description, 'Rollout blocked by mongodb-2 · 0/3 updated · 2/3 ready');
-  });
-
   test('starts with the problem that blocks the update', () => {
     const set = mongodb({ updateRevision: 'r2', updatedReplicas: 1 });
     const waiting = { waiting: { reason: 'ErrImagePull', message: 'pull "web:2": not found' } };

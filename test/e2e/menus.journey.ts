@@ -89,7 +89,7 @@ journey(
 
     await window.openFile('db.yaml');
     const titles = await paletteTitles(window);
-    assert.ok(titles.length <= 26, titles.join(', '));
+    assert.ok(titles.length <= 27, titles.join(', '));
     for (const title of ['Apply Manifest', 'Delete Pod', 'More Actions…', 'Port Forward', 'Show Pod Logs'])
       assert.ok(titles.includes(title), `${title} in ${titles.join(', ')}`);
     assert.doesNotMatch(titles.join(), /Chart|Helm|Values|Repair|Rollout|Fix in Editor|Stop/);
@@ -163,26 +163,6 @@ journey(
     assert.match((await window.dialog('Cancel')).message, /^Delete 2 pods in /);
     await window.menu('web-0', 'Delete Pod');
     assert.match((await window.dialog('Cancel')).message, /^Delete pod web-0 in /);
-
-    // Only the selected rows lack the commands for a single row.
-    const hasDetails = async (label: string): Promise<boolean> => {
-      await window.idle();
-      await window.openMenu(label);
-      await window.menuItem('Show Pod Logs').waitFor();
-      const isOffered = await window.menuItem('Show Details').isVisible();
-      await page.keyboard.press('Escape');
-      return isOffered;
-    };
-    const offered = { selected: await hasDetails('db-1'), beside: await hasDetails('web-0') };
-    await window.expand('db-1');
-    await select(window.row('data-db-0'), window.row('data-db-1'));
-    await cluster.patch('statefulset', 'db', namespace, { spec: { replicas: 0 } });
-    await cluster.must(['delete', 'pvc', 'data-db-0', 'data-db-1', '-n', namespace]);
-    await window.row('db-0').waitFor({ state: 'detached' });
-    assert.deepEqual(
-      { ...offered, afterDeletion: await hasDetails('db') },
-      { selected: false, beside: true, afterDeletion: true },
-    );
 
     const containerStatuses = [
       { name: 'main', ready: true, started: true, state: { running: {} } },

@@ -141,6 +141,12 @@ journey(
     );
     assert.deepEqual(created, [...created].sort(), 'created in order');
 
+    await window.palette('Copy Password');
+    await window.choose('mongodb');
+    await window.toast('Copied the password of user "root" of mongodb/mongodb from Secret mongodb');
+    assert.equal(await window.page.evaluate<string>('navigator.clipboard.readText()'), password);
+    await window.command('notifications.clearAll');
+
     const port = await localPort(window, 'mongodb-0');
     await window.milestone('forward');
     const forwards = 'Forwards';

@@ -7,12 +7,7 @@ import type { Client } from '../../kube/client.ts';
 import { readSet } from '../../plans/steps/helpers/requests.worker.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
-import {
-  type ConnectionString,
-  credentialVariableNames,
-  formatConnectionString,
-  formatUrl,
-} from '../../systems/connectionStrings.ts';
+import { type ConnectionString, formatConnectionString, formatUrl } from '../../systems/connectionStrings.ts';
 import { namesReplicaSet, replicaSetUrl } from '../../systems/known/mongodb.ts';
 import type { Server } from '../../systems/server.ts';
 import type { ProxyCredentials } from './byName/protocol.ts';
@@ -184,9 +179,9 @@ async function withCredentials(
 ): Promise<CopiedString | undefined> {
   const readSecrets = sessions.settings.readSecrets !== false;
   const variables = new Variables({ ...origin, readSecrets }, container, spec);
-  const env = new Map(server.env);
-  for (const name of credentialVariableNames(server)) env.set(name, await variables.read(name));
-  const written = write({ ...server, env });
+  // Only a URL has room for credentials.
+  const hasUrl = typeof server.facts.connectionString === 'object';
+  const written = write(hasUrl ? await variables.withLogin(server) : server);
   if (!written) return undefined;
   const { text, isAddress, hasPassword } = written;
   const warning = isAddress

@@ -28,6 +28,13 @@ export interface CopiedString {
   readonly warnings: readonly string[];
 }
 
+export interface CopiedPassword {
+  readonly password: string;
+  readonly username: string | undefined;
+  /** The objects that have the password, such as `Secret db`. Empty if the pod template spells it out. */
+  readonly sources: readonly string[];
+}
+
 /** The ports of a listener whose clients are sent to their own machine. */
 export interface AdvertisedPorts {
   readonly remotePort: number;
@@ -47,6 +54,7 @@ export const forwardRequests = {
    * string contains a password, so show it only to the user who requested it.
    */
   connectionString: request<{ id: string; address: string }, CopiedString>('forward/connectionString'),
+  password: request<SetRef, CopiedPassword>('forward/password'),
   /** Returns whether a forward's workload exists, and isn't being deleted. */
   hasWorkload: request<StartForward, boolean>('forward/hasWorkload'),
   /** Returns the window's context, unless it is protected. Runs no credential plugin. */

@@ -14,6 +14,7 @@ import type { WindowRows } from '../../views/windowRows.worker.ts';
 import { type NameProxies, serveNames } from './byName/nameProxies.worker.ts';
 import { connectionString } from './connectionStrings.worker.ts';
 import { hasWorkload, makeForwards, startForward } from './forwardsHost.worker.ts';
+import { readPassword } from './password.worker.ts';
 import { forwardRequests, type TopRow } from './protocol.ts';
 import type { Forwards } from './registry.worker.ts';
 import { advertisedPorts } from './servers.worker.ts';
@@ -52,6 +53,7 @@ export function serveForwards(services: ViewServices): { forwards: Forwards; for
   router.on(forwardRequests.connectionString, (request, signal) =>
     connectionString({ sessions, forwards }, request, signal),
   );
+  router.on(forwardRequests.password, (set, signal) => readPassword(sessions, set, signal));
   router.on(forwardRequests.advertisedPorts, async (set, signal) => {
     const session = await sessions.openForCluster(set);
     return advertisedPorts(session, set, signal);

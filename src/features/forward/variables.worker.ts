@@ -3,6 +3,8 @@ import { hasCode } from '../../base/errors.ts';
 import { ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { type KeySource, readVariable } from '../../state/needs/variables.ts';
+import { credentialVariableNames } from '../../systems/connectionStrings.ts';
+import type { Server } from '../../systems/server.ts';
 
 interface Options {
   readonly client: Client;
@@ -21,6 +23,7 @@ export class Variables {
   readonly #container: V1Container;
   readonly #volumes: readonly V1Volume[];
   readonly #objects = new Map<string, Readonly<Record<string, string>>>();
+  readonly #sources = new Map<string | undefined, readonly string[]>();
 
   constructor(options: Options, container: V1Container, { volumes = [] }: Pick<V1PodSpec, 'volumes'>) {
     this.#options = options;
@@ -28,19 +31,36 @@ export class Variables {
     this.#volumes = volumes;
   }
 
+  /** Returns a server with the values of the variables for its login. @throws UserError if a request fails */
+  async withLogin(server: Server): Promise<Server> {
+    const env = new Map(server.env);
+    for (const name of credentialVariableNames(server)) env.set(name, await this.read(name));
+    return { ...server, env };
+  }
+
+  /** Returns the objects that a variable has this value from, such as `Secret db`. */
+  sourcesOf(value: string): readonly string[] {
+    return this.#sources.get(value) ?? [];
+  }
+
   /** Returns a variable, or else the file that `<name>_FILE` names. @throws UserError if a request fails */
   async read(name: string): Promise<string | undefined> {
     // Each pass finds the next object that the variable needs.
     for (;;) {
       let needed: KeySource | undefined;
+      const sources = new Set<string>();
       const readKey = (source: KeySource): string | undefined => {
         const data = this.#objects.get(`${source.kind}/${source.name}`);
         if (!data) needed ??= source;
         const text = data && Object.hasOwn(data, source.key) ? data[source.key] : undefined;
+        if (text) sources.add(`${source.kind} ${source.name}`);
         return text && source.kind === 'Secret' ? Buffer.from(text, 'base64').toString() : text;
       };
       const value = readVariable(name, { container: this.#container, volumes: this.#volumes, readKey });
-      if (!needed) return value;
+      if (!needed) {
+        if (sources.size > 0) this.#sources.set(value, [...sources]);
+        return value;
+      }
       this.#objects.set(`${needed.kind}/${needed.name}`, await this.#data(needed));
     }
   }

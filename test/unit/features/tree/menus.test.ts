@@ -106,7 +106,12 @@ test("a row has a button for its cause's remedy, if the user may run it", () => 
   ] as const)
     assert.equal(
       button(
-        { ...withClaims, canRollBack: true, blocked: { pod: 'web-0', by, starting: false } } as Row,
+        {
+          ...withClaims,
+          canRollBack: true,
+          mayBeCorrected: true,
+          blocked: { pod: 'web-0', by, starting: false },
+        } as Row,
         exit('Address already in use'),
       ),
       command,
@@ -228,7 +233,14 @@ const mongoDB = { type: 'forward', system: 'mongodb', state: { type: 'listening'
 
 /** The fields that decide which commands each kind of row offers. */
 const variants: Readonly<Record<Row['type'], Parameters<typeof combinations>[0]>> = {
-  statefulset: { replicas: [1], hasClaims: [true], held: [true, false], blocked: [undefined, {}], manager },
+  statefulset: {
+    replicas: [1],
+    hasClaims: [true],
+    hasLogin: [true],
+    held: [true, false],
+    blocked: [undefined, {}],
+    manager,
+  },
   daemonset: { desired: [1], manager },
   ordinal: podFields,
   nodeMember: podFields,
@@ -263,14 +275,7 @@ function entriesFor(menu: keyof typeof menus, viewItem: string): readonly Entry[
   const keys = { view: 'kubesets.sets', viewItem, kubesets: { hasMongoDB: true } };
   const context = createContext(keys);
   return menus[menu]
-    .filter(({ when }) =>
-      runInContext(
-        when
-          .replace(/(\w+) =~ (\/\S+\/)/g, '$2.test($1)')
-          .replace('viewItem not in kubesets.multiSelection', 'true'),
-        context,
-      ),
-    )
+    .filter(({ when }) => runInContext(when.replace(/(\w+) =~ (\/\S+\/)/g, '$2.test($1)'), context))
     .sort((a, b) => a.group.localeCompare(b.group, 'en', { numeric: true }));
 }
 

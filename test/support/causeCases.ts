@@ -237,10 +237,12 @@ async function restartAll(
     (one) => before.find((status) => status.namespace === one.namespace && isExpected(one, status)) ?? [],
   );
   for (const { kind, name, namespace } of sets)
-    await cluster.patch(kind, name, namespace, { spec: { template: { metadata: { annotations } } } });
+    await cluster.patch(kind.toLowerCase(), name, namespace, {
+      spec: { template: { metadata: { annotations } } },
+    });
   for (const { kind, name, namespace } of sets)
     await eventually(`the restart of ${namespace}/${name}`, async () => {
-      const set = await cluster.get<V1StatefulSet>(kind, name, namespace);
+      const set = await cluster.get<V1StatefulSet>(kind.toLowerCase(), name, namespace);
       return set?.status?.observedGeneration === set?.metadata?.generation;
     });
   const seen: WorkloadStatus[] = [];

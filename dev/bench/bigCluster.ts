@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { sendOrder, startCluster, type Cluster } from '../cluster/cluster.ts';
+import { callEtcd } from '../cluster/etcd.ts';
 import { nodeObject } from '../cluster/nodes.ts';
 import { readJson, type ClusterState } from '../cluster/state.ts';
 
@@ -33,20 +34,19 @@ export async function startBigCluster(): Promise<Cluster> {
   let size = 0;
   for (const entry of entries()) {
     if (batch.length === MAX_OPERATIONS || size + entry[1].length > MAX_BYTES) {
-      await write(state.etcd, batch);
+      await write(state.dir, batch);
       [batch, size] = [[], 0];
     }
     batch.push(entry);
     size += entry[1].length;
   }
-  await write(state.etcd, batch);
+  await write(state.dir, batch);
   return cluster;
 }
 
-async function write(etcd: string, batch: readonly Entry[]): Promise<void> {
+async function write(dir: string, batch: readonly Entry[]): Promise<void> {
   const success = batch.map(([key, value]) => ({ requestPut: { key: btoa(key), value: btoa(value) } }));
-  const answer = await fetch(`${etcd}/v3/kv/txn`, { method: 'POST', body: JSON.stringify({ success }) });
-  if (!answer.ok) throw new Error(`etcd answered ${answer.status}: ${await answer.text()}`);
+  await callEtcd(dir, 'txn', { success });
 }
 
 function* entries(): Generator<Entry> {

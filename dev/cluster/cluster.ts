@@ -11,6 +11,7 @@ import { ensureBinaries, type Log } from './binaries.ts';
 import { cleanUp } from './cleanUp.ts';
 import { checkServiceAccounts, kubeconfigFile, pkiFolder } from './components.ts';
 import { condaForge } from './condaForge.ts';
+import { callEtcd } from './etcd.ts';
 import { runKubectl, type Answer, type KubectlOptions } from './kubectl.ts';
 import { kwokObject, notReadyLabel } from './kwok.ts';
 import { ensureMongo } from './mongo.ts';
@@ -224,18 +225,12 @@ export class Cluster extends Objects {
    * 410 Gone.
    */
   async compact(): Promise<void> {
-    const ask = async (path: string, body: object): Promise<unknown> => {
-      const answer = await fetch(`${this.#state.etcd}/v3/kv/${path}`, {
-        method: 'POST',
-        body: JSON.stringify(body),
-      });
-      const text = await answer.text();
+    const range = await callEtcd(this.dir, 'range', { key: btoa('compact') });
+    const { revision } = (range as { header: { revision: string } }).header;
+    await callEtcd(this.dir, 'compaction', { revision, physical: true }).catch((error: unknown) => {
       // Compaction fails if nothing has been written since the last one.
-      if (answer.ok || text.includes('has been compacted')) return JSON.parse(text) as unknown;
-      throw new Error(`etcd answered ${answer.status}: ${text}`);
-    };
-    const { header } = (await ask('range', { key: btoa('compact') })) as { header: { revision: string } };
-    await ask('compaction', { revision: header.revision, physical: true });
+      if (!String(error).includes('has been compacted')) throw error;
+    });
   }
 
   /**

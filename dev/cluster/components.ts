@@ -1,12 +1,11 @@
 import { join } from 'node:path';
 import type { Binaries } from './binaries.ts';
+import { etcdSocket } from './etcd.ts';
 import { kwokKinds, simulatedNode } from './kwok.ts';
 
 /** The ports of one run, all on 127.0.0.1. */
 export interface Ports {
   readonly server: number;
-  readonly etcd: number;
-  readonly etcdPeer: number;
   readonly controllerManager: number;
   readonly scheduler: number;
   readonly kwok: number;
@@ -51,8 +50,7 @@ export function kubeconfigFile(dir: string, user: string): string {
   return join(dir, `${user}.kubeconfig`);
 }
 
-export function etcd({ dir, ports, binaries, isLean }: ComponentOptions): Component {
-  const client = `http://127.0.0.1:${ports.etcd}`;
+export function etcd({ dir, binaries, isLean }: ComponentOptions): Component {
   return {
     name: 'etcd',
     command: binaries.etcd,
@@ -63,11 +61,14 @@ export function etcd({ dir, ports, binaries, isLean }: ComponentOptions): Compon
       '--log-level',
       'warn',
       '--listen-client-urls',
-      client,
+      `unix://${etcdSocket(dir)}`,
+      // etcd requires a host and a port here. Nothing connects to this address.
       '--advertise-client-urls',
-      client,
+      'unix://unused:0',
+      // A file in the working directory, which is the cluster's folder. With a path, etcd would open an
+      // abstract socket, which has no permissions.
       '--listen-peer-urls',
-      `http://127.0.0.1:${ports.etcdPeer}`,
+      'unix://etcd-peer:0',
       // The data is temporary, so it doesn't have to survive a power failure.
       '--unsafe-no-fsync',
       '--quota-backend-bytes',
@@ -91,7 +92,7 @@ export function apiServer({ dir, ports, binaries, apiServerFlags, isLean }: Comp
     env: environment(isLean),
     args: [
       '--etcd-servers',
-      `http://127.0.0.1:${ports.etcd}`,
+      `unix://${etcdSocket(dir)}`,
       '--bind-address',
       '127.0.0.1',
       '--secure-port',

@@ -22,7 +22,6 @@ export interface SupervisorOptions {
 export interface ClusterState {
   readonly dir: string;
   readonly server: string;
-  readonly etcd: string;
   readonly kubeconfig: string;
   readonly kubectl: string;
   readonly control: string;

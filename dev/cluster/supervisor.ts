@@ -141,13 +141,11 @@ async function fill(cluster: Objects, folder: string, options: SupervisorOptions
 
 async function startAll(options: SupervisorOptions): Promise<ClusterState> {
   const folder = dir as string;
-  const [server = 0, etcd = 0, etcdPeer = 0, controllerManager = 0, scheduler = 0, kwok = 0] =
-    await freePorts(6);
+  const [server = 0, controllerManager = 0, scheduler = 0, kwok = 0] = await freePorts(4);
   const url = `https://127.0.0.1:${server}`;
   const state: ClusterState = {
     dir: folder,
     server: url,
-    etcd: `http://127.0.0.1:${etcd}`,
     kubeconfig: components.kubeconfigFile(folder, 'admin'),
     kubectl: options.binaries.kubectl,
     control:
@@ -163,7 +161,7 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
     ...options,
     apiServerFlags: [...egress, ...options.apiServerFlags],
     dir: folder,
-    ports: { server, etcd, etcdPeer, controllerManager, scheduler, kwok },
+    ports: { server, controllerManager, scheduler, kwok },
   };
   keeper.start(components.etcd(made));
   await makeCredentials(url);

@@ -12,6 +12,7 @@ import { cleanUp } from './cleanUp.ts';
 import { checkServiceAccounts, kubeconfigFile, pkiFolder } from './components.ts';
 import { condaForge } from './condaForge.ts';
 import { callEtcd } from './etcd.ts';
+import { flagForRefusals } from './fakeKubelet/refusals.ts';
 import { runKubectl, type Answer, type KubectlOptions } from './kubectl.ts';
 import { kwokObject, notReadyLabel } from './kwok.ts';
 import { ensureMongo } from './mongo.ts';
@@ -62,6 +63,11 @@ export interface ClusterOptions {
    * for tests. Otherwise, `hostPolicies` protect the machine.
    */
   readonly hostAccess?: boolean;
+  /**
+   * If true, simulated pods behave more like real ones: they wait for their Secrets and ConfigMaps, each has
+   * its own log, and volumes can grow. `mapLogs` and `mapPort` then have no effect.
+   */
+  readonly fakeKubelet?: boolean;
   /** The Kubernetes version, such as `1.34`. For the default, see `ensureBinaries`. */
   readonly kubernetes?: string;
   readonly apiServerFlags?: readonly string[];
@@ -399,9 +405,23 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     keepsNamespaces = false,
     isLean = false,
     hostAccess = false,
+    fakeKubelet = false,
   } = options;
+  // A real kubelet needs the feature that this flag turns off.
+  const flag = fakeKubelet && !options.realNode ? await flagForRefusals(binaries.apiServer) : undefined;
+  const refusals = { kubeletRefuses: flag !== undefined, apiServerFlags: apiServerFlags.concat(flag ?? []) };
   const { state, stop } = await launch(
-    { binaries, ...databases, ...realNode, nodes, apiServerFlags, keepsNamespaces, isLean, hostAccess },
+    {
+      binaries,
+      ...databases,
+      ...realNode,
+      ...refusals,
+      nodes,
+      keepsNamespaces,
+      isLean,
+      hostAccess,
+      fakeKubelet,
+    },
     options.keep ?? false,
   );
   return new Cluster(state, await Api.open(state.server, pkiFolder(state.dir)), stop);

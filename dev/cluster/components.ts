@@ -9,6 +9,8 @@ export interface Ports {
   readonly controllerManager: number;
   readonly scheduler: number;
   readonly kwok: number;
+  /** The port that simulated nodes report: KWOK's, or that of the fake kubelet. */
+  readonly kubelet: number;
 }
 
 export interface Component {
@@ -238,7 +240,7 @@ export function kwok({ dir, ports, binaries, isLean, hostAccess }: ComponentOpti
       '--node-name',
       'localhost',
       '--node-port',
-      String(ports.kwok),
+      String(ports.kubelet),
       '--server-address',
       `127.0.0.1:${ports.kwok}`,
       '--node-lease-duration-seconds',

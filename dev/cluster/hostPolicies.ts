@@ -17,16 +17,17 @@ interface Policy {
   readonly readsPods?: boolean;
 }
 
+/** KWOK refuses these requests too, because it has no Exec objects, but its message has no remedy. */
+const noCommands: Policy = {
+  name: 'simulated-pods',
+  rule: { apiGroups: [''], resources: ['pods/exec', 'pods/attach'], operations: ['CONNECT'] },
+  expression: `params.metadata.name != request.name || params.spec.?nodeName.orValue('') == '${realNodeName}'`,
+  message:
+    'This pod is simulated, so it has no shell and no files. For real containers, start with --real-node.',
+  readsPods: true,
+};
+
 const policies: readonly Policy[] = [
-  // KWOK refuses these requests too, because it has no Exec objects, but its message has no remedy.
-  {
-    name: 'simulated-pods',
-    rule: { apiGroups: [''], resources: ['pods/exec', 'pods/attach'], operations: ['CONNECT'] },
-    expression: `params.metadata.name != request.name || params.spec.?nodeName.orValue('') == '${realNodeName}'`,
-    message:
-      'This pod is simulated, so it has no shell and no files. For real containers, start with --real-node.',
-    readsPods: true,
-  },
   {
     name: 'simulated-ports',
     rule: {
@@ -52,27 +53,29 @@ const policies: readonly Policy[] = [
 ];
 
 /** Returns the ValidatingAdmissionPolicies that protect this machine, and their bindings. */
-export function hostPolicies(): readonly object[] {
-  return policies.flatMap(({ name, rule, expression, message, readsPods }) => [
-    {
-      apiVersion,
-      kind: 'ValidatingAdmissionPolicy',
-      metadata: { name },
-      spec: {
-        paramKind: readsPods ? { apiVersion: 'v1', kind: 'Pod' } : undefined,
-        matchConstraints: { resourceRules: [{ ...rule, apiVersions: ['*'] }] },
-        validations: [{ expression, message }],
+export function hostPolicies(kubeletRefuses: boolean): readonly object[] {
+  return policies
+    .concat(kubeletRefuses ? [] : noCommands)
+    .flatMap(({ name, rule, expression, message, readsPods }) => [
+      {
+        apiVersion,
+        kind: 'ValidatingAdmissionPolicy',
+        metadata: { name },
+        spec: {
+          paramKind: readsPods ? { apiVersion: 'v1', kind: 'Pod' } : undefined,
+          matchConstraints: { resourceRules: [{ ...rule, apiVersions: ['*'] }] },
+          validations: [{ expression, message }],
+        },
       },
-    },
-    {
-      apiVersion,
-      kind: 'ValidatingAdmissionPolicyBinding',
-      metadata: { name },
-      spec: {
-        policyName: name,
-        paramRef: readsPods ? { selector: {}, parameterNotFoundAction: 'Allow' } : undefined,
-        validationActions: ['Deny'],
+      {
+        apiVersion,
+        kind: 'ValidatingAdmissionPolicyBinding',
+        metadata: { name },
+        spec: {
+          policyName: name,
+          paramRef: readsPods ? { selector: {}, parameterNotFoundAction: 'Allow' } : undefined,
+          validationActions: ['Deny'],
+        },
       },
-    },
-  ]);
+    ]);
 }

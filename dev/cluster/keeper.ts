@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { openSync, closeSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { pidsFile, writeWhole } from './state.ts';
 import { signal } from './processes.ts';
 import { eventually } from '../lib/waiting.ts';
@@ -12,6 +13,8 @@ export interface Kept {
   readonly args: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly again?: boolean;
+  /** Receives each line of the output. The log file then has only the errors. */
+  readonly onLine?: (line: string) => void;
 }
 
 /** Runs and ends the processes of one cluster. Each has its own log file. */
@@ -33,14 +36,16 @@ export class Keeper {
     const log = openSync(this.logFile(kept.name), 'a');
     const child = spawn(kept.command, kept.args, {
       cwd: this.#dir,
-      stdio: ['ignore', log, log],
+      stdio: ['ignore', kept.onLine ? 'pipe' : log, log],
       // Less frequent garbage collection saves processor time at the cost of memory.
       env: { GOGC: '400', ...process.env, ...kept.env },
     });
     closeSync(log);
+    if (kept.onLine && child.stdout) createInterface({ input: child.stdout }).on('line', kept.onLine);
     this.#children.set(kept.name, child);
     child.once('error', (error) => console.error(`${kept.name}: ${error.message}`));
-    child.once('exit', (code, reason) => {
+    // The last lines can arrive after the exit.
+    child.once(kept.onLine ? 'close' : 'exit', (code: number | null, reason: string | null) => {
       if (this.#children.get(kept.name) === child) this.#children.delete(kept.name);
       if (this.#ending) return;
       console.error(`${kept.name} ended: ${reason ?? code}`);

@@ -25,6 +25,9 @@ export const unreadyLabel = 'kubesets.test/unready';
 /** This annotation is set on a simulated pod once its local process accepts connections. */
 export const listensAnnotation = 'kubesets.test/listens';
 
+/** The fake kubelet sets this annotation once a simulated pod's Secrets and ConfigMaps exist. */
+export const configuredAnnotation = 'kubesets.test/configured';
+
 /**
  * Returns whether this is the official MongoDB image. If the cluster runs databases, pods with this image get
  * a real server.
@@ -212,12 +215,22 @@ const started = present('.status.startTime');
 const isDatabase = `[ .spec.containers.[].image | test("${databaseImage}") ] | any | tostring`;
 const owner = '.metadata.ownerReferences.[].kind';
 
+/** What a simulated pod waits for. */
+interface Gates {
+  /** If true, pods with MongoDB's image become ready only when {@link listensAnnotation} is set. */
+  readonly databases: boolean;
+  /** If true, pods run only when {@link configuredAnnotation} is set. */
+  readonly fakeKubelet: boolean;
+}
+
 /** The stages of simulated nodes and their pods, in order. */
-function stages(databases: boolean): readonly object[] {
+function stages({ databases, fakeKubelet }: Gates): readonly object[] {
   // If a pod has a local process, it becomes ready when the process accepts connections. Only databases have
   // local processes.
   const played = databases ? [among(isDatabase, 'true')] : undefined;
   const simulated = databases ? [among(isDatabase, 'false')] : [];
+  const configured = fakeKubelet ? [present(annotation(configuredAnnotation))] : [];
+  const waits = fakeKubelet ? [] : [present(annotation(delays.ready))];
   return [
     stage(
       'node-ready',
@@ -234,7 +247,7 @@ function stages(databases: boolean): readonly object[] {
     stage(
       'pod-create',
       'Pod',
-      [living, pending, absent('.status.startTime'), present(annotation(delays.ready)), ...simulated],
+      [living, pending, absent('.status.startTime'), ...waits, ...simulated],
       { statusTemplate: podCreating },
       { from: delays.create, ms: 0 },
     ),
@@ -248,6 +261,7 @@ function stages(databases: boolean): readonly object[] {
         absent(annotation(delays.ready)),
         absent(label(unreadyLabel)),
         ...simulated,
+        ...configured,
       ],
       { statusTemplate: podRunning(true) },
       { from: delays.create, ms: 0 },
@@ -255,11 +269,11 @@ function stages(databases: boolean): readonly object[] {
     stage(
       'pod-ready',
       'Pod',
-      [living, pending, started, absent(label(unreadyLabel)), ...simulated],
+      [living, pending, started, absent(label(unreadyLabel)), ...simulated, ...configured],
       { statusTemplate: podRunning(true) },
       { from: delays.ready, ms: 0 },
     ),
-    stage('pod-unready', 'Pod', [living, pending, present(label(unreadyLabel))], {
+    stage('pod-unready', 'Pod', [living, pending, present(label(unreadyLabel)), ...configured], {
       statusTemplate: podRunning(false),
     }),
     stage(
@@ -337,12 +351,9 @@ const configuration = {
   },
 };
 
-/**
- * Returns KWOK's configuration file: its options, the stages, and other objects. With `databases`, pods with
- * MongoDB's image become ready only when {@link listensAnnotation} is set.
- */
-export function kwokConfiguration(databases: boolean, others: readonly object[]): string {
-  return [configuration, ...stages(databases), ...others]
+/** Returns KWOK's configuration file: its options, the stages, and other objects. */
+export function kwokConfiguration(gates: Gates, others: readonly object[]): string {
+  return [configuration, ...stages(gates), ...others]
     .map((document) => JSON.stringify(document))
     .join('\n---\n');
 }

@@ -4,8 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { MongoClient, MongoServerError } from 'mongodb';
 import type { Api } from './api.ts';
 import { isProvisioned } from './cleanUp.ts';
+import { ContainerLog } from './fakeKubelet/containerLog.ts';
+import { followObjects } from './followObjects.ts';
 import type { Keeper } from './keeper.ts';
-import { kwokObject, listensAnnotation, isDatabaseImage } from './kwok.ts';
+import { configuredAnnotation, kwokObject, listensAnnotation, isDatabaseImage } from './kwok.ts';
 import { realNodeName } from './nodes.ts';
 import { freePorts } from './processes.ts';
 
@@ -18,6 +20,7 @@ interface EnvVar {
 }
 
 interface Container {
+  readonly name: string;
   readonly image: string;
   readonly args?: readonly string[];
   readonly env?: readonly EnvVar[];
@@ -34,6 +37,7 @@ interface Pod {
     readonly name: string;
     readonly namespace: string;
     readonly uid: string;
+    readonly annotations?: Readonly<Record<string, string>>;
     readonly deletionTimestamp?: string;
   };
   readonly spec: {
@@ -45,11 +49,6 @@ interface Pod {
     }[];
   };
   readonly status: { readonly phase: string };
-}
-
-interface PodList {
-  readonly metadata: { readonly resourceVersion: string };
-  readonly items: readonly Pod[];
 }
 
 const dataFolder = '/data/db';
@@ -65,6 +64,9 @@ export class LocalDatabases {
   readonly #keeper: Keeper;
   readonly #binary: string;
   readonly #dir: string;
+  readonly #hasFakeKubelet: boolean;
+  /** The log of the latest server, by `namespace/name`. */
+  readonly #logs = new Map<string, { podUid: string; container: string; log: ContainerLog }>();
   /** The UID of each pod that has a server, keyed by `namespace/name`. */
   readonly #served = new Map<string, string>();
   /** The UIDs of the pods that aren't being deleted. */
@@ -74,37 +76,30 @@ export class LocalDatabases {
    */
   readonly #queue = new Map<string, Promise<void>>();
 
-  constructor(options: { api: Api; keeper: Keeper; binary: string; dir: string }) {
+  constructor(options: { api: Api; keeper: Keeper; binary: string; dir: string; hasFakeKubelet: boolean }) {
     this.#api = options.api;
     this.#keeper = options.keeper;
     this.#binary = options.binary;
     this.#dir = options.dir;
+    this.#hasFakeKubelet = options.hasFakeKubelet;
   }
 
-  /** Runs until the process ends. Retries while the API server is unavailable. */
-  async run(): Promise<never> {
-    for (;;) {
-      try {
-        const list = await this.#api.get<PodList>('/api/v1/pods');
-        this.#living.clear();
-        const names = new Set(list.items.map(keyOf));
-        for (const key of this.#served.keys()) if (!names.has(key)) this.#then(key, () => this.#end(key));
-        for (const pod of list.items) this.#see('MODIFIED', pod);
-        const from = `watch=1&allowWatchBookmarks=true&resourceVersion=${list.metadata.resourceVersion}`;
-        await this.#api.watch<Pod>(`/api/v1/pods?${from}`, (type, pod) => this.#see(type, pod));
-      } catch (error) {
-        console.error(`databases: ${String(error)}`);
-      }
-      await sleep(500);
-    }
+  /** Runs until the process ends. */
+  run(): Promise<never> {
+    return followObjects<Pod>(this.#api, '/api/v1/pods', (pod, isDeleted) => this.#see(pod, isDeleted));
   }
 
-  #see(type: string, pod: Pod): void {
-    if (type !== 'ADDED' && type !== 'MODIFIED' && type !== 'DELETED') return;
+  /** Returns the output of a container's server, if the fake kubelet runs. */
+  logOf(podUid: string, container: string): ContainerLog | undefined {
+    return this.#logs.values().find((each) => each.podUid === podUid && each.container === container)?.log;
+  }
+
+  #see(pod: Pod, isDeleted: boolean): void {
     const container = pod.spec.containers.find(({ image }) => isDatabaseImage(image));
     if (!container || !pod.spec.nodeName || pod.spec.nodeName === realNodeName) return;
+    if (this.#hasFakeKubelet && !pod.metadata.annotations?.[configuredAnnotation]) return;
     const key = keyOf(pod);
-    const dying = type === 'DELETED' || pod.metadata.deletionTimestamp !== undefined;
+    const dying = isDeleted || pod.metadata.deletionTimestamp !== undefined;
     const served = this.#served.get(key);
     if (dying) this.#living.delete(pod.metadata.uid);
     else this.#living.add(pod.metadata.uid);
@@ -134,6 +129,9 @@ export class LocalDatabases {
     const [port = 0] = await freePorts(1);
     await this.#keeper.kill(processName(key));
     const user = env['MONGO_INITDB_ROOT_USERNAME'];
+    const log = new ContainerLog();
+    this.#logs.get(key)?.log.end();
+    this.#logs.set(key, { podUid: uid, container: container.name, log });
     this.#keeper.start({
       name: processName(key),
       command: this.#binary,
@@ -155,6 +153,7 @@ export class LocalDatabases {
         ...(user === undefined ? [] : ['--auth']),
       ],
       again: true,
+      ...(this.#hasFakeKubelet && { onLine: (line) => log.write(line) }),
     });
     await initialize(port, user, env['MONGO_INITDB_ROOT_PASSWORD']);
     const forwards = [
@@ -176,6 +175,7 @@ export class LocalDatabases {
     this.#served.delete(key);
     // With SIGKILL, MongoDB could lose its latest writes.
     await this.#keeper.kill(processName(key), 'SIGTERM');
+    this.#logs.get(key)?.log.end();
     const [namespace = '', name = ''] = key.split('/');
     await this.#api.delete(forwardPath(namespace, name));
   }

@@ -4,6 +4,9 @@ import { metricsPath } from './simulatedUsage.ts';
 /** The name of the node that runs real containers. */
 export const realNodeName = 'real-1';
 
+/** With the fake kubelet, simulated nodes have this label, so that a pod can avoid the real node. */
+export const simulatedLabel = { simulated: 'true' } as const;
+
 export interface Taint {
   readonly key: string;
   readonly value?: string;
@@ -74,7 +77,7 @@ const kinds: readonly (readonly [string, NodeOptions])[] = [
 export function nodeObjects(count: number, every: NodeOptions = {}): readonly object[] {
   return Array.from({ length: count }, (_, i) => {
     const [name, options] = kinds[i] ?? [`worker-${i - kinds.length + 2}`, {}];
-    return nodeObject(name, { ...every, ...options });
+    return nodeObject(name, { ...every, ...options, labels: { ...every.labels, ...options.labels } });
   });
 }
 

@@ -16,6 +16,9 @@ export interface SupervisorOptions {
   readonly keepsNamespaces: boolean;
   readonly isLean: boolean;
   readonly hostAccess: boolean;
+  readonly fakeKubelet: boolean;
+  /** True if the fake kubelet's refusal of a command reaches the client, so that no policy is needed. */
+  readonly kubeletRefuses: boolean;
 }
 
 /** The contents of the state file. Other processes read this file to connect to a running cluster. */

@@ -11,12 +11,16 @@ import { createInterface } from 'node:readline';
 import { Api } from './api.ts';
 import { removeRun } from './cleanUp.ts';
 import * as components from './components.ts';
+import { growVolumes } from './fakeKubelet/growVolumes.ts';
+import { serveKubelet } from './fakeKubelet/server.ts';
+import { startPods } from './fakeKubelet/startPods.ts';
 import { hostPolicies } from './hostPolicies.ts';
 import { prepareEgress, startRealNode } from './realNode/start.ts';
 import { Keeper } from './keeper.ts';
 import { kwokConfiguration, kwokDefinitions, kwokObject } from './kwok.ts';
+import type { LocalDatabases } from './localDatabase.ts';
 import { simulatedUsage } from './simulatedUsage.ts';
-import { isSettled, nodeObjects, type LiveNode } from './nodes.ts';
+import { isSettled, nodeObjects, simulatedLabel, type LiveNode } from './nodes.ts';
 import { Objects } from './objects.ts';
 import {
   createAuthority,
@@ -119,16 +123,21 @@ async function fill(cluster: Objects, folder: string, options: SupervisorOptions
   const apply = (objects: readonly object[]): Promise<void> => cluster.create('default', ...objects);
   await apply([
     ...kwokDefinitions(options.hostAccess),
-    ...(options.hostAccess ? [] : hostPolicies()),
-    ...nodeObjects(options.nodes, options.realNode === undefined ? {} : { capacity: { memory: small } }),
+    ...(options.hostAccess ? [] : hostPolicies(options.kubeletRefuses)),
+    ...nodeObjects(options.nodes, {
+      ...(options.realNode && { capacity: { memory: small } }),
+      ...(options.fakeKubelet && { labels: simulatedLabel }),
+    }),
     {
       apiVersion: 'storage.k8s.io/v1',
       kind: 'StorageClass',
       metadata: { name: 'standard', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },
       provisioner: 'kubernetes.io/host-path',
       reclaimPolicy: 'Delete',
+      ...(options.fakeKubelet && { allowVolumeExpansion: true }),
     },
   ]);
+  if (options.fakeKubelet) return;
   await apply([
     kwokObject('ClusterLogs', { name: 'every-pod' }, { logs: [{ logsFile: podLog, follow: true }] }),
   ]);
@@ -139,9 +148,38 @@ async function fill(cluster: Objects, folder: string, options: SupervisorOptions
   await apply([kwokObject('ClusterExec', { name: 'every-pod' }, { execs: [{ local }] })]);
 }
 
+/** Starts what simulated pods have besides KWOK: real databases, and the fake kubelet. */
+async function extendKwok(api: Api, options: SupervisorOptions & components.ComponentOptions): Promise<void> {
+  const { mongo, fakeKubelet, ports } = options;
+  let databases: LocalDatabases | undefined;
+  if (mongo !== undefined) {
+    // MongoDB's client takes long to load.
+    const module = await import('./localDatabase.ts');
+    databases = new module.LocalDatabases({
+      api,
+      keeper,
+      binary: mongo,
+      dir: options.dir,
+      hasFakeKubelet: fakeKubelet,
+    });
+    void databases.run();
+  }
+  if (!fakeKubelet) return;
+  void startPods(api);
+  void growVolumes(api);
+  await serveKubelet({
+    api,
+    pki,
+    port: ports.kubelet,
+    kwokPort: ports.kwok,
+    realLogOf: (podUid, container) => databases?.logOf(podUid, container),
+  });
+}
+
 async function startAll(options: SupervisorOptions): Promise<ClusterState> {
   const folder = dir as string;
   const [server = 0, controllerManager = 0, scheduler = 0, kwok = 0] = await freePorts(4);
+  const [kubelet = kwok] = await freePorts(options.fakeKubelet ? 1 : 0);
   const url = `https://127.0.0.1:${server}`;
   const state: ClusterState = {
     dir: folder,
@@ -161,13 +199,16 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
     ...options,
     apiServerFlags: [...egress, ...options.apiServerFlags],
     dir: folder,
-    ports: { server, controllerManager, scheduler, kwok },
+    ports: { server, controllerManager, scheduler, kwok, kubelet },
   };
   keeper.start(components.etcd(made));
   await makeCredentials(url);
   await writeFile(
     join(folder, 'kwok.yaml'),
-    kwokConfiguration(options.mongo !== undefined, simulatedUsage()),
+    kwokConfiguration(
+      { databases: options.mongo !== undefined, fakeKubelet: options.fakeKubelet },
+      simulatedUsage(),
+    ),
   );
   keeper.start(components.apiServer(made));
   await serverReady(url);
@@ -175,18 +216,15 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
   keeper.start({ ...components.scheduler(made), again: true });
   const api = await Api.open(url, pki);
   const cluster = new Objects(api);
-  await growLog(podLog);
+  if (!options.fakeKubelet) await growLog(podLog);
   await fill(cluster, folder, options);
   keeper.start({ ...components.kwok(made), again: true });
   void followVolumes(api, folder);
   if (options.realNode !== undefined) {
-    const { kubelet } = options.binaries;
-    await startRealNode(keeper, { dir: folder, serverPort: server, kubelet, ...options.realNode });
+    const node = { dir: folder, serverPort: server, kubelet: options.binaries.kubelet };
+    await startRealNode(keeper, { ...node, ...options.realNode });
   }
-  if (options.mongo !== undefined) {
-    const { LocalDatabases } = await import('./localDatabase.ts');
-    void new LocalDatabases({ api, keeper, binary: options.mongo, dir: folder }).run();
-  }
+  await extendKwok(api, made);
   // A real node first imports its images.
   await eventually(
     'the nodes to be ready',

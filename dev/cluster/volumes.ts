@@ -1,16 +1,12 @@
 import { appendFile, chmod } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Api } from './api.ts';
 import { isProvisioned } from './cleanUp.ts';
+import { followObjects } from './followObjects.ts';
 import { volumesFile } from './state.ts';
 
 interface Volume {
+  readonly metadata: { readonly uid: string };
   readonly spec: { readonly hostPath?: { readonly path: string } };
-}
-
-interface VolumeList {
-  readonly metadata: { readonly resourceVersion: string };
-  readonly items: readonly Volume[];
 }
 
 /**
@@ -18,7 +14,7 @@ interface VolumeList {
  * writable for all users. Otherwise, only containers that run as root could write to them, because fsGroup
  * has no effect on hostPath volumes.
  */
-export async function followVolumes(api: Api, dir: string): Promise<never> {
+export function followVolumes(api: Api, dir: string): Promise<never> {
   const seen = new Set<string>();
   const see = async ({ spec }: Volume): Promise<void> => {
     const path = spec.hostPath?.path;
@@ -27,20 +23,7 @@ export async function followVolumes(api: Api, dir: string): Promise<never> {
     await appendFile(volumesFile(dir), `${path}\n`);
     await chmod(path, 0o777);
   };
-  const handle = (volume: Volume): void => {
-    see(volume).catch((error: unknown) => console.error(`volumes: ${String(error)}`));
-  };
-  for (;;) {
-    try {
-      const list = await api.get<VolumeList>('/api/v1/persistentvolumes');
-      for (const volume of list.items) handle(volume);
-      const from = `watch=1&allowWatchBookmarks=true&resourceVersion=${list.metadata.resourceVersion}`;
-      await api.watch<Volume>(`/api/v1/persistentvolumes?${from}`, (type, volume) => {
-        if (type === 'ADDED' || type === 'MODIFIED') handle(volume);
-      });
-    } catch (error) {
-      console.error(`volumes: ${String(error)}`);
-    }
-    await sleep(500);
-  }
+  return followObjects<Volume>(api, '/api/v1/persistentvolumes', (volume, isDeleted) => {
+    if (!isDeleted) see(volume).catch((error: unknown) => console.error(`volumes: ${String(error)}`));
+  });
 }

@@ -9,6 +9,7 @@ import { startCluster } from '../cluster/cluster.ts';
 import { hasMongo } from '../cluster/mongo.ts';
 import { atEnd } from '../lib/endings.ts';
 import { clusterObstacle } from './requirements.ts';
+import { addShop } from './shop.ts';
 
 export interface DemoCluster {
   /**
@@ -42,11 +43,13 @@ export async function startDemoCluster(temp: string, options: ClusterOptions): P
     if (obstacle) throw obstacle;
     const [databases] = await Promise.all([hasMongo(log), ensureBinaries(log, options.realNode)]);
     log('Starting the demo cluster…');
-    return startCluster({ ...options, databases, log });
+    const cluster = await startCluster({ ...options, databases, fakeKubelet: true, log });
+    atEnd(() => cluster.stop());
+    await addShop(cluster);
+    return cluster;
   };
   const ready = start().then(
     async (cluster) => {
-      atEnd(() => cluster.stop());
       await copyFile(cluster.kubeconfig, `${kubeconfig}.new`);
       await rename(`${kubeconfig}.new`, kubeconfig);
       server.close();

@@ -112,7 +112,7 @@ const sets = [
   statefulSet('search', 'opensearch-cluster-data', 2, 'gp3-fast'),
 ];
 
-function headlessService({ metadata }: ReturnType<typeof workload>): object {
+export function headlessService({ metadata }: ReturnType<typeof workload>): object {
   const spec = { clusterIP: 'None', selector: { app: metadata.name } };
   return { apiVersion: 'v1', kind: 'Service', metadata, spec };
 }

@@ -100,8 +100,8 @@ export class ScaffoldChecks {
     const namespace = `scaffold-${crypto.randomUUID().slice(0, 6)}`;
     let paths: readonly string[] = [];
     try {
-      if (answers['output'] === 'scaffold') await this.#applyElasticsearchNamespace(namespace);
       const { text } = scaffold(system, movedTo(answers, namespace), random);
+      if (answers['output'] === 'scaffold') await this.#prepareSharedNamespace(namespace, text);
       paths = await this.#applyAll(text, namespace, '');
       const summary =
         system.kind === 'StatefulSet'
@@ -119,10 +119,12 @@ export class ScaffoldChecks {
     await this.#api.apply(`/api/v1/namespaces/${name}`, object);
   }
 
-  /** Creates the namespace that a log agent shares, as the scaffold of Elasticsearch does. */
-  async #applyElasticsearchNamespace(namespace: string): Promise<void> {
+  /** Creates the namespace that a log agent shares, and labels it as the agent's comment says. */
+  async #prepareSharedNamespace(namespace: string, agent: string): Promise<void> {
     const [first = ''] = scaffold(elasticsearch(), { namespace }, random).text.split(/^---\n/m);
     await this.#applyAll(first, namespace, '');
+    const [command] = /(?<=^# kubectl )label .*/m.exec(agent) ?? assert.fail('No command for the label');
+    await this.#cluster.must(command.split(' '));
   }
 
   /** Fails at once if admission rejects a pod, because waiting wouldn't help. */

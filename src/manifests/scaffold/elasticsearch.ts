@@ -56,11 +56,6 @@ export function elasticsearch(): ScaffoldDefinition {
         ],
       },
     ],
-    whyPrivileged: yaml`
-      # Only for log agents from Scaffold DaemonSet, which run here to share the
-      # password. They mount folders of their nodes, which the Pod Security level
-      # "baseline" forbids. Elasticsearch itself doesn't need the label.
-    `,
     secret,
     render(input) {
       const { destination, answer } = input;

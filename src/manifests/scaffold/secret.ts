@@ -16,10 +16,12 @@ export function metadataWithSecret(destination: Destination, secretName: string)
 
 /** Returns the comment for the top of the file. Its command has one line, so that it can be copied. */
 export function secretCommand({ namespace }: Destination, { name, keys }: GeneratedSecret): Fragment {
-  const options = keys.map((key) => `--from-literal=${key}="$(openssl rand -hex 16)"`);
+  // The `=` comes with the value, so kubectl rejects the option if the shell can't produce one.
+  const options = keys.map((key) => `--from-literal=${key}"$(openssl rand -hex 16 | sed 's/^/=/')"`);
   return yaml`
     # This file has no password: Apply Manifest generates one in the cluster.
-    # With kubectl, Argo CD or Flux, deploy this file, and then run once:
+    # With kubectl, Argo CD or Flux, deploy this file, and then run this command once.
+    # It needs openssl and a POSIX shell, such as bash, not PowerShell or cmd:
     # kubectl -n ${namespace} create secret generic ${name} ${options.join(' ')}
   `;
 }

@@ -11,19 +11,19 @@ const command = (namespace: string): string =>
 
 describe("a scaffold's namespace", () => {
   for (const system of catalogue()) {
-    const hasAgents = system.kind === 'DaemonSet' || system.id === 'elasticsearch';
+    const isAgent = system.kind === 'DaemonSet';
 
     it(`${system.id}: is created if it is new, and labeled only for node agents`, () => {
       const { text } = scaffold(system, { namespace: 'shop' }, random, ['other']);
       assert.match(text, /^kind: Namespace$/m);
-      assert.equal(label.test(text), hasAgents);
+      assert.equal(label.test(text), isAgent);
     });
 
     it(`${system.id}: is left alone if it exists, with a comment for node agents`, () => {
       for (const namespace of ['shop', 'default', 'kube-system']) {
         const { text } = scaffold(system, { namespace }, random, ['shop']);
         assert.doesNotMatch(text, /^kind: Namespace$/m);
-        assert.equal(text.includes(command(namespace)), hasAgents);
+        assert.equal(text.includes(command(namespace)), isAgent);
       }
     });
   }

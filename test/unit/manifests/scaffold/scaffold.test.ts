@@ -93,7 +93,7 @@ describe('catalogue', () => {
           (loadAll(text) as V1StatefulSet[]).find(({ kind }) => kind === each.kind) ?? assert.fail();
         const secret = findGeneratedSecret(set);
         const [, namespace, name] = /^# kubectl -n (\S+) create secret generic (\S+)/m.exec(text) ?? [];
-        const keys = [...text.matchAll(/--from-literal=([^=]+)/g)].map(([, key]) => key);
+        const keys = [...text.matchAll(/--from-literal=([\w-]+)/g)].map(([, key]) => key);
         assert.deepEqual(
           [namespace, name, keys.sort()],
           [secret && set.metadata?.namespace, secret?.name, secret?.keys.toSorted() ?? []],

@@ -209,6 +209,17 @@ export const dataRiskTypes = {
         name,
       ),
   }),
+  'password-empty': defineRisk<{ namespace: string | undefined; name: string; key: string }>({
+    meaning: 'A key that _Apply Manifest_ would [generate](manifests.md#passwords) exists, but is empty',
+    level: 'other',
+    headline: () => l10n.t('A password is empty.'),
+    message: ({ name, key }) =>
+      l10n.t(
+        'Key "{1}" of Secret {0} is empty, so anyone may be able to log in. To generate a value, remove the key, and apply again.',
+        name,
+        key,
+      ),
+  }),
   'first-password': defineRisk<{ title: string; kind: string; name: string; isChanged: boolean }>({
     meaning: 'A password that a system reads only at its first start meets existing data',
     level: 'availability',

@@ -15,6 +15,7 @@ import { isNetworkPlugin } from '../../state/objects/network.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { trimNode } from '../../state/objects/trim.ts';
 import { NODE } from '../../state/store/protobufMessages.ts';
+import { fieldsOf } from '../../systems/container.ts';
 import type { PreflightResult } from '../model/checks.ts';
 import { missingError, unreadError } from '../model/errors.ts';
 import type { OwnerRef, PodItem, SetItem, SimulatedObject, Type } from '../model/item.ts';
@@ -272,11 +273,23 @@ export class Snapshot implements ClusterState {
 
   /** Reads a ConfigMap or Secret, and keeps only its keys. Returns undefined if Secrets must not be read. */
   async keysOf(object: ObjectRef & Type): Promise<readonly string[] | undefined> {
+    return (await this.#readKeys(object))?.all;
+  }
+
+  /** Returns those of {@link keysOf} whose value is empty, without another request. */
+  async emptyKeysOf(object: ObjectRef & Type): Promise<readonly string[] | undefined> {
+    return (await this.#readKeys(object))?.empty;
+  }
+
+  async #readKeys(object: ObjectRef & Type): Promise<Record<'all' | 'empty', readonly string[]> | undefined> {
     if (object.kind === 'Secret' && !this.#readSecrets) return undefined;
     const path = apiPath(object.apiVersion, object.resource, object);
-    return this.#once(`keys ${nameKey(object)}`, async () =>
-      keysIn(await getObject(this.checker, path, this.signal), ['data', 'binaryData']),
-    );
+    return this.#once(`keys ${nameKey(object)}`, async () => {
+      const raw = await getObject(this.checker, path, this.signal);
+      const values = { ...fieldsOf(raw?.['data']), ...fieldsOf(raw?.['binaryData']) };
+      const all = Object.keys(values);
+      return { all, empty: all.filter((key) => !values[key]) };
+    });
   }
 
   /** Reads the DaemonSets of network plugins in all namespaces, without their pods. */

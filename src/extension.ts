@@ -25,6 +25,7 @@ import { registerCommands } from './host/registerCommands.ts';
 import { Settings } from './host/settings.ts';
 import { StoredState } from './host/storedState.ts';
 import { requireTrust } from './host/trust.ts';
+import { completeStep, startWalkthrough } from './host/walkthrough.ts';
 import { WorkerClient } from './host/workerClient.ts';
 import type { ManifestFile } from './manifests/workspace/file.ts';
 import { LiveEdits } from './operations/edit/liveEdits.ui.ts';
@@ -115,6 +116,8 @@ function registerFeatures(context: vscode.ExtensionContext, register: Register, 
       views.notify(restoredText(restored), { isTemporary });
     }),
   );
+  startWalkthrough(context.extension.id);
+  void views.whenVisible('sets').then(() => completeStep('see'));
   // Register these early, because VS Code can restore editors before a command runs.
   register(registerInstallGuides());
   const liveEdits = register(new LiveEdits());

@@ -1,8 +1,23 @@
 import * as vscode from 'vscode';
 
-/** Marks a step of the walkthrough as completed. The key must match `completionEvents` in package.json. */
-export function completeStep(step: 'write' | 'apply' | 'forward' | 'delete'): void {
-  // VS Code never completes a step whose key is already true when it first loads the walkthroughs.
-  for (const value of [true, false])
-    void vscode.commands.executeCommand('setContext', `kubesets.completed.${step}`, value);
+type Step = 'write' | 'apply' | 'see' | 'forward' | 'delete';
+
+let extensionId: string | undefined;
+
+/** Names the extension that has the walkthrough. Until then, no step is completed. */
+export function startWalkthrough(id: string): void {
+  extensionId = id;
+}
+
+/**
+ * Marks a step of the walkthrough as completed. `completionEvents` can't do that, because VS Code ignores
+ * them until a walkthrough has been opened. package.json names an event that never occurs: without one, a
+ * click on the step's button would complete it.
+ */
+export function completeStep(step: Step): void {
+  if (extensionId === undefined) return;
+  // If VS Code hasn't loaded its walkthroughs yet, it stores the step, and then rejects it as unknown.
+  vscode.commands
+    .executeCommand('welcome.markStepComplete', `${extensionId}#start#${step}`)
+    .then(undefined, () => undefined);
 }

@@ -95,13 +95,11 @@ journey(
     await window.choose('MongoDB');
     await finishScaffold(window);
 
-    await window.command('workbench.action.openWalkthrough', `${extensionId}#start`);
+    // VS Code hasn't loaded its walkthroughs before these steps.
+    await completes(window, 'write', 'see');
     await clickInStep(window, 'write', 'Scaffold StatefulSet');
     await window.choose('MongoDB');
     await finishScaffold(window);
-    await completes(window, 'write');
-
-    await clickInStep(window, 'see', 'Open Sets View');
     await completes(window, 'write', 'see');
 
     await clickInStep(window, 'apply', 'Apply Manifest');

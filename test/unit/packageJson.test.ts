@@ -115,19 +115,15 @@ describe('package.json', () => {
     }
   });
 
-  test('walkthrough steps use only context keys that the extension sets', () => {
+  test('only the extension completes the steps of the walkthrough', () => {
     const code = source('src/host/walkthrough.ts');
-    for (const { id, media, completionEvents } of contributes.walkthroughs.flatMap(({ steps }) => steps)) {
-      assert.ok(existsSync(join(root, media.svg)), media.svg);
-      const [event = ''] = completionEvents;
-      if (event.startsWith('onContext:')) {
-        assert.equal(event, `onContext:kubesets.completed.${id}`);
+    for (const { id: walkthrough, steps } of contributes.walkthroughs) {
+      assert.ok(code.includes(`#${walkthrough}#`), walkthrough);
+      for (const { id, media, completionEvents } of steps) {
+        assert.ok(existsSync(join(root, media.svg)), media.svg);
+        assert.deepEqual(completionEvents, ['onEvent:never']);
         assert.ok(code.includes(`'${id}'`), id);
-      } else
-        assert.ok(
-          Object.values(viewIds).some((view) => event === `onView:${view}`),
-          event,
-        );
+      }
     }
   });
 

@@ -20,7 +20,7 @@ metadata:
   namespace: shop
 spec:
   serviceName: cache
-  replicas: 1
+  replicas: 2
   podManagementPolicy: Parallel
   selector:
     matchLabels:

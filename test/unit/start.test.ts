@@ -74,7 +74,7 @@ test("with --kubeconfig, npm start says that the cluster is the user's own", lin
   // Any file will do, because only VS Code reads it.
   const { clone, output, read } = await start(t, {}, ['--kubeconfig', 'package.json']);
   assert.match(read('.cache/tutorial/README.md'), /uses your own cluster/);
-  assert.doesNotMatch(read('.cache/tutorial/README.md'), /simulated/);
+  assert.doesNotMatch(read('.cache/tutorial/README.md'), /simulated|shop/);
   assert.ok(output.includes(`export KUBECONFIG='${clone}/package.json'`), output);
 });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { firstSteps } from '../../dev/demo/tutorial.ts';
+import { firstSteps, nextSteps } from '../../dev/demo/tutorial.ts';
 import manifest from '../../package.json' with { type: 'json' };
 import texts from '../../package.nls.json' with { type: 'json' };
 import { catalogue } from '../../src/manifests/scaffold/catalogue.ts';
@@ -13,6 +13,12 @@ test('the first steps use the current names of commands, views and systems', () 
   const names = marked(/_([^_]+)_/g);
   assert.ok(names.includes('Scaffold StatefulSet'));
   for (const name of names) assert.ok(known.has(name), name);
+});
+
+test("the demo's three next steps use the current names of commands and views", () => {
+  assert.equal(nextSteps.match(/^\d\. /gm)?.length, 3);
+  const known = new Set(Object.values(texts));
+  for (const [, name = ''] of nextSteps.matchAll(/_([^_]+)_/g)) assert.ok(known.has(name), name);
 });
 
 test('the walkthrough has the same steps as the README and the demo', () => {

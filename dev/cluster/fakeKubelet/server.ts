@@ -58,8 +58,9 @@ export async function serveKubelet({ api, pki, port, kwokPort, realLogOf }: Opti
   const upgrade = async (request: IncomingMessage, socket: Duplex): Promise<void> => {
     const { action, pod } = await targetOf(request);
     if (action !== 'portForward') return refuse(socket, 'This pod is simulated: it has no shell or files.');
+    // The row of a forward shows only the first two words.
     if (!pod?.metadata.annotations?.[listensAnnotation])
-      return refuse(socket, 'This pod is simulated: it has no open ports.');
+      return refuse(socket, 'Simulated pod: it has no open ports.');
     const kwok = connect({ host: '127.0.0.1', port: kwokPort, ca }).setNoDelay();
     const headers = request.rawHeaders.map((text, i) => (i % 2 === 0 ? `${text}: ` : `${text}\r\n`));
     kwok.write(`${request.method} ${request.url} HTTP/1.1\r\n${headers.join('')}\r\n`);

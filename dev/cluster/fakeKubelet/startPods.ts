@@ -78,7 +78,12 @@ function waitingStatus({ spec }: Pod, container: string, message: string): objec
   const isInitializing = initContainers.some(({ name }) => name === container);
   const others = { reason: isInitializing ? 'PodInitializing' : 'ContainerCreating' };
   const statusOf = ({ name, image }: (typeof containers)[number]): Json<V1ContainerStatus> => ({
-    ...{ name, image, imageID: '', ready: false, started: false, restartCount: 0 },
+    name,
+    image,
+    imageID: '',
+    ready: false,
+    started: false,
+    restartCount: 0,
     state: { waiting: name === container ? { reason: 'CreateContainerConfigError', message } : others },
   });
   return {

@@ -16,8 +16,7 @@ export function startWalkthrough(id: string): void {
  */
 export function completeStep(step: Step): void {
   if (extensionId === undefined) return;
+  const id = `${extensionId}#start#${step}`;
   // If VS Code hasn't loaded its walkthroughs yet, it stores the step, and then rejects it as unknown.
-  vscode.commands
-    .executeCommand('welcome.markStepComplete', `${extensionId}#start#${step}`)
-    .then(undefined, () => undefined);
+  void Promise.allSettled([vscode.commands.executeCommand('welcome.markStepComplete', id)]);
 }

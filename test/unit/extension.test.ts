@@ -62,6 +62,7 @@ const { activate } = (await import(url)) as typeof Extension;
 
 const context = (stored: Record<string, unknown> = {}): ExtensionContext =>
   ({
+    extension: { id: 'fake.extension' },
     subscriptions: [],
     workspaceState: new FakeMemento(stored),
     globalState: new FakeMemento(stored),

@@ -41,8 +41,11 @@ export async function applyManifest(deps: Deps, ...args: readonly unknown[]): Pr
   completeStep('apply');
   const applied = [...stepObjects(plan.steps, 'apply'), ...stepObjects(plan.steps, 'generateSecret')];
   if (applied.length === 0) {
-    const unchecked = plan.risks.filter(({ code }) => code === 'unchecked').map(({ message }) => message);
-    void notify('information', sentences(unchangedText(target), ...unchecked));
+    const messagesOf = (wanted: string): readonly string[] =>
+      plan.risks.filter(({ code }) => code === wanted).map(({ message }) => message);
+    const warnings = messagesOf('password-empty');
+    const text = sentences(...warnings, unchangedText(target), ...messagesOf('unchecked'));
+    void notify(warnings.length > 0 ? 'warning' : 'information', text);
     return;
   }
   showStatus(

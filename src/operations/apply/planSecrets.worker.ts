@@ -70,11 +70,15 @@ async function planSecret(snapshot: Snapshot, { object, keys, isDeferred }: Want
   if (isDeferred)
     return (await isAllowed(snapshot, permissionOn(object, 'create'))) ? { steps: [step] } : unchecked;
   const existingKeys = await readKeys(snapshot, object);
-  if (keys.every((key) => existingKeys?.includes(key))) return { steps: [] };
+  const emptyKeys = (existingKeys && (await snapshot.emptyKeysOf(object))) ?? [];
+  const risks: Draft['risks'] = keys
+    .filter((key) => emptyKeys.includes(key))
+    .map((key) => ({ code: 'password-empty', namespace: object.namespace, name: object.name, key }));
+  if (keys.every((key) => existingKeys?.includes(key))) return { steps: [], risks };
   try {
     const isNew = !existingKeys?.length;
     const missing = await generate(dryRun(snapshot.checker), { ...step, isNew }, snapshot.signal);
-    return { steps: missing.generatedKeys.length > 0 ? [{ ...step, ...missing }] : [] };
+    return { steps: missing.generatedKeys.length > 0 ? [{ ...step, ...missing }] : [], risks };
   } catch (error) {
     if (!isRejection(error) && !isUnanswered(error)) throw error;
     // The Secret may be complete, and kubectl would apply the manifest.

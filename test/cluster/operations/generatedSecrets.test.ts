@@ -107,6 +107,17 @@ test('the Secret stays with the claims, and goes with them', async (t) => {
   assert.deepEqual(await cluster.list('secrets', here.namespace), []);
 });
 
+test('Apply warns of an empty password, also if nothing changes', async (t) => {
+  await using here = await Scenario.start(cluster, 'empty');
+  const { namespace } = here;
+  await cluster.create(namespace, here.object('v1', 'Secret', 'db-root', { stringData: { password: '' } }));
+  const worker = startWorker(t);
+  assertDangerous(await commandsFor(worker, mongo(namespace)).apply('Apply'), /A password is empty/);
+  fake.reset();
+  await applyManifest(commandDeps(worker), new Uri('/db.yaml'));
+  assert.match(fake.texts('warning').join(), /^Key "password" of Secret db-root is empty/);
+});
+
 test('a copy for another namespace gets and loses a Secret of its own', async (t) => {
   await using here = await Scenario.start(cluster, 'original');
   await using there = await Scenario.start(cluster, 'copy');

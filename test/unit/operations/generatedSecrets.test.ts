@@ -94,6 +94,15 @@ describe('Apply', () => {
     assert.deepEqual(await secretSteps(api, applying(set)), []);
   });
 
+  it('warns of an empty key that it would generate, and leaves it alone', async () => {
+    const api = new FakeApi();
+    api.put('Secret', 'login', { data: { password: '', unused: '' } });
+    const plan = await api.plan(applying(set));
+    assert.equal(findHeadline(plan), 'A password is empty.');
+    assert.equal(plan.risks.filter(({ code }) => code === 'password-empty').length, 1);
+    assert.ok(plan.steps.every(({ type }) => type === 'apply'));
+  });
+
   it('generates nothing if the files define the Secret', async () => {
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'login' }, data: {} };
     assert.deepEqual(await secretSteps(new FakeApi(), applying(set, secret)), []);

@@ -13,6 +13,8 @@ export interface RevisionSummary {
   readonly images: readonly string[];
   /** The differences from the previous revision. Empty for the oldest one. */
   readonly changes: readonly FieldChange[];
+  /** What a rollback to this revision would change in the set's current template. */
+  readonly rollbackChanges: readonly FieldChange[];
   readonly pods: readonly string[];
   /** The pod template as YAML. */
   readonly template: string;

@@ -34,8 +34,8 @@ export async function rollBack(deps: ConfirmDeps, arg?: unknown): Promise<void> 
   const [current, ...earlier] = revisions;
   if (earlier.length === 0) throw noRevisions(set);
   await assertPossible(deps, set, [{ type: 'rollBack', set }]);
-  const placeHolder = vscode.l10n.t('Select a revision to roll back to');
-  const revision = await pickRevision(earlier, `${title}: ${set.name}`, placeHolder);
+  const placeHolder = vscode.l10n.t('Select a revision. Each shows what a rollback would change.');
+  const revision = await pickRevision(earlier, `${title}: ${set.name}`, placeHolder, rollbackText);
   await confirmPlan(deps, {
     target: set,
     operation: { type: 'rollBack', set, revision: revision.name },
@@ -71,13 +71,14 @@ async function pickRevision(
   revisions: readonly RevisionSummary[],
   title: string,
   placeHolder: string,
+  detailOf = revisionText,
 ): Promise<RevisionSummary> {
   const choices = revisions.map((revision) => ({
     label: vscode.l10n.t('Revision {0}', revision.number),
     description: [formatDuration(Date.now() - revision.created), shortListText(revision.pods)]
       .filter(Boolean)
       .join(' · '),
-    detail: revisionText(revision),
+    detail: detailOf(revision),
     revision,
   }));
   return (await pick(choices, { title, placeHolder })).revision;
@@ -88,6 +89,12 @@ function revisionText({ changes, images }: RevisionSummary): string {
   const isRestart = changes.some(({ path, to }) => path.endsWith(RESTARTED_AT) && to !== '');
   const parts = [isRestart ? vscode.l10n.t('Restarted') : '', changeText(others)];
   return parts.filter(Boolean).join('; ') || images.join(', ');
+}
+
+function rollbackText({ rollbackChanges }: RevisionSummary): string {
+  if (rollbackChanges.length === 0) return vscode.l10n.t('Same as the current template');
+  const others = rollbackChanges.filter(({ path }) => !path.endsWith(RESTARTED_AT));
+  return changeText(others) || vscode.l10n.t('Changes only the time of the last restart');
 }
 
 async function compare(

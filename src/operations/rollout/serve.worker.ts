@@ -36,6 +36,7 @@ export async function listRevisions(
       template: toYaml(template),
       images: (template.spec?.containers ?? []).flatMap(({ image }) => image ?? []),
       changes: describeForUser(templateChanges(all[i + 1]?.template ?? template, template), set.kind),
+      rollbackChanges: describeForUser(templateChanges(set.raw.spec?.template ?? {}, template), set.kind),
       pods: pods.filter((pod) => revisionOf(pod) === label).map((pod) => pod.name),
     }),
   );

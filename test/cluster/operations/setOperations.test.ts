@@ -139,6 +139,10 @@ describe('operations on a StatefulSet', { concurrency: 4 }, () => {
       return found.length === 3 && found[0]?.pods.length === 3;
     });
     await untilReady(cluster, namespace.name, 'db');
+    assert.deepEqual(
+      (await listRevisions(client, set)).map(({ rollbackChanges }) => changeText(rollbackChanges)),
+      ['', 'main: image main:2 → main', 'main: image main:2 → main; tolerations removed'],
+    );
     const { effects } = await planWith(client, { type: 'rollBack', set });
     const texts = new Set(effects.map(({ changes = [] }) => changeText(changes)));
     assert.deepEqual([...texts], ['main: image main:2 → main']);

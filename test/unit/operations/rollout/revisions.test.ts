@@ -4,8 +4,10 @@ import { describeForUser } from '../../../../src/plans/model/changeText.ts';
 import { templateChanges } from '../../../../src/plans/simulation/revisions.ts';
 import { RESTARTED_AT } from '../../../../src/state/objects/templateChange.ts';
 import { fake, window } from '../../../support/fakeVscode.ts';
+import { rolloutRequests } from '../../../../src/operations/rollout/protocol.ts';
+import { planWith } from '../support.ts';
 
-const { showRevisions } = await import('../../../../src/operations/rollout/revisions.ui.ts');
+const { rollBack, showRevisions } = await import('../../../../src/operations/rollout/revisions.ui.ts');
 
 const set = { kind: 'StatefulSet', context: 'ctx', namespace: 'shop', name: 'db', uid: '1' };
 
@@ -64,5 +66,33 @@ test('a revision shows the values of its variables, but no credential, and calls
   assert.deepEqual(
     items.map(({ detail }) => detail),
     ['main: env[LEVEL].value info → debug', 'main: env[DB_PASS].value', 'main: env[URL].value', 'Restarted'],
+  );
+});
+
+test('Roll Back says what each revision would change now', async (t) => {
+  const image = (from: string, to: string) => ({
+    path: 'spec.template.spec.containers[main].image',
+    from,
+    to,
+  });
+  const restart = { path: `spec.template.metadata.annotations.${RESTARTED_AT}` };
+  const revisions = [[], [], [restart], [image('db:3', 'db:1'), restart]].map((rollbackChanges) => ({
+    created: 0,
+    pods: [],
+    images: [],
+    changes: [image('db:0', 'db:1')],
+    rollbackChanges,
+  }));
+  const request = (type: unknown) =>
+    Promise.resolve(type === rolloutRequests.revisions ? revisions : { plan: planWith() });
+  const { mock } = t.mock.method(window, 'showQuickPick');
+  fake.reset();
+  await assert.rejects(rollBack({ worker: { request } } as never, { row: { type: 'statefulset', set } }), {
+    code: 'cancelled',
+  });
+  const items = (await mock.calls[0]?.arguments[0]) as unknown as { detail: string }[];
+  assert.deepEqual(
+    items.map(({ detail }) => detail),
+    ['Same as the current template', 'Changes only the time of the last restart', 'main: image db:3 → db:1'],
   );
 });

@@ -5,6 +5,7 @@ import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
 import { filterProblem, parseFilter } from './logs.ts';
+import { beginEntry, type Entry, withCertainLine, withProbableLine } from './stackTraces.ts';
 
 /** The time limit (ms) for one search. */
 const TIMEOUT = 3_000;
@@ -58,10 +59,13 @@ export function compileFilter(filter: string, clock: Clock): LineFilter | undefi
   };
 }
 
-/** Extends each match to the lines of its container that follow with a deeper indent, like a stack trace. */
+/**
+ * Extends each match to the lines of its container that continue it, like a stack trace. A line that may or
+ * may not be a continuation is shown, both by a filter and by an exclusion.
+ */
 export class Continuations {
-  /** The indent of the match that the next line of each container can continue. */
-  readonly #indents = new Map<string, number>();
+  /** The match that the next line of each container can continue. */
+  readonly #entries = new Map<string, Entry | undefined>();
 
   static after(earlier: Searched): Continuations {
     const continuations = new Continuations();
@@ -72,23 +76,19 @@ export class Continuations {
   /** Returns the notices, and the lines that pass the filter. Call it with the batches in their order. */
   select({ lines, matches, isExcluding }: Searched): readonly StoredLine[] {
     return lines.filter(
-      (line, i) => line.isNotice || this.#isInMatch(line, matches[i] === true) !== isExcluding,
+      (line, i) => line.isNotice || this.#isInMatch(line, matches[i] === true, isExcluding) !== isExcluding,
     );
   }
 
-  #isInMatch({ name, time, original }: StoredLine, isMatch: boolean): boolean {
-    const indent =
-      time === '' ? Infinity : widthOf(original.slice(0, original.length - original.trimStart().length));
-    // One space can be the padding of a level, as in log4j's `%5p`.
-    if (indent > (this.#indents.get(name) ?? Infinity) + 1) return true;
-    if (isMatch) this.#indents.set(name, indent);
-    else this.#indents.delete(name);
-    return isMatch;
+  #isInMatch({ name, time, original }: StoredLine, isMatch: boolean, isExcluding: boolean): boolean {
+    const entry = this.#entries.get(name);
+    const isRestOfLine = time === '';
+    if (isRestOfLine && entry) return true;
+    const continued = entry && (isExcluding ? withCertainLine : withProbableLine)(entry, original);
+    const next = continued ?? (isMatch ? beginEntry(original) : undefined);
+    this.#entries.set(name, next);
+    return next !== undefined;
   }
-}
-
-function widthOf(indent: string): number {
-  return indent.replaceAll('\t', '    ').length;
 }
 
 interface Matcher extends Disposable {

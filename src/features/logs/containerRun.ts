@@ -13,6 +13,8 @@ export interface ContainerRun {
   /** When this run and the previous one started, in ms since 1970. */
   readonly startedAt?: number;
   readonly previousStartedAt?: number;
+  /** The last line of this run is older than this time. Undefined unless the run has ended. */
+  readonly endedBy?: number;
   /** The last line of the latest ended run is older than this time. Undefined if no run has ended. */
   readonly lastEndedBy?: number;
   /** How the previous run ended, for example `exit code 137, OOMKilled`. */
@@ -44,6 +46,7 @@ export function containerRun({ status = {} }: V1Pod, name: string | undefined): 
     hasPrevious: restartCount > 0 && !isWaiting,
     startedAt: startOf(isWaiting ? lastState : state),
     previousStartedAt: startOf(lastState),
+    endedBy: endOf(isWaiting ? lastState : state),
     lastEndedBy: endOf(lastState),
     lastExit: describeExit(lastState),
     waitingFor: isLast || !isWaiting ? undefined : whyWaiting(container, status),

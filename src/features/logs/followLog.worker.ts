@@ -13,6 +13,7 @@ import type { PodRef } from '../../state/objects/refs.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { readSamePod } from '../../state/session/stream.ts';
 import { type ContainerRun, containerRun, isInBackOff, loggedRun } from './containerRun.ts';
+import { LogEnd } from './logEnd.ts';
 import { type LogLine, LogLines, parseLine } from './logLines.ts';
 import { isLogRemoved, LogResponse } from './logResponse.worker.ts';
 import type { LogRange } from './logs.ts';
@@ -92,6 +93,8 @@ interface RunLog {
   afterGapAt?: number;
   /** The latest error in a response. Some end every response, without losing a line. */
   kubeletError?: string;
+  /** The end of the lines that were read, until it has been checked. */
+  end?: LogEnd;
 }
 
 /** The number of the run before the first one. */
@@ -145,7 +148,27 @@ class LogFollower {
 
   /** Call this when the rest of a log can no longer be read. */
   async reportUnread(): Promise<void> {
-    if (this.#progress !== 'current') await this.#reportGap();
+    await (this.#progress === 'current' ? this.#checkEnd(undefined) : this.#reportGap());
+  }
+
+  /** Call this after the last line of a run. Reports if the runtime may have dropped later ones. */
+  async #checkEnd(endedBy: number | undefined): Promise<void> {
+    const { end } = this.#run;
+    const { clock, range: { until = Infinity } = {} } = this.#options;
+    this.#run.end = undefined;
+    if (!end || (this.#lines.latest ?? 0) > until) return;
+    if (end.isInLine) {
+      await this.#report(
+        l10n.t('Some lines of {0} may be missing here: its log ends in the middle of a line.', this.#name),
+      );
+    } else if (end.isInBurst(clock.now(), endedBy)) {
+      await this.#report(
+        l10n.t(
+          'Some lines of {0} may be missing here: the container ended during a burst of output.',
+          this.#name,
+        ),
+      );
+    }
   }
 
   #fallBehind(): void {
@@ -181,12 +204,15 @@ class LogFollower {
       if (number !== this.#run.number) this.#run = { number };
       this.#fallBehind();
       await this.#resume({ previous });
+      await this.#checkEnd(run.lastEndedBy);
       return true;
     }
     const isRead = run.number === this.#run.number && this.#run.isComplete && !run.running;
     if (run.hasLog && !isRead) await this.#read(run);
     else await this.#wait(run, repairSince(pod.metadata?.labels) !== undefined);
-    return (run.isLast && this.#progress !== 'cut') || until !== undefined;
+    if (!run.isLast || this.#progress === 'cut') return until !== undefined;
+    await this.#checkEnd(run.endedBy);
+    return true;
   }
 
   /** Reports why there is nothing to read. */
@@ -208,7 +234,7 @@ class LogFollower {
   async #read(run: ContainerRun): Promise<void> {
     if (run.number !== this.#run.number) await this.#switchTo(run);
     if (this.#run.overdue === 'unread') await this.#readOverdue();
-    if (isInBackOff(run) && !this.#run.overdue) return this.#readPrevious();
+    if (isInBackOff(run) && !this.#run.overdue) return this.#readPrevious(run.lastEndedBy);
     const { clock, range } = this.#options;
     // Reading without `follow` shows whether the log is still available, and gets through a gateway that
     // holds back streams.
@@ -224,13 +250,14 @@ class LogFollower {
     } finally {
       if (follow && clock.now() - started >= STABLE_AFTER_MS) this.#backoff.reset();
     }
+    if (!run.running) await this.#checkEnd(run.endedBy);
     this.#run.isComplete = !run.running;
     this.#progress = run.running && !follow ? 'behind' : 'current';
   }
 
   /** Reads a run that the kubelet has left from its previous log. It may have left further runs, too. */
   async #readOverdue(): Promise<void> {
-    await this.#readPrevious();
+    await this.#readPrevious(undefined);
     await this.#reportGap();
     this.#run = { ...this.#run, isComplete: false, overdue: 'read', afterGapAt: Infinity };
     this.#fallBehind();
@@ -248,7 +275,7 @@ class LogFollower {
     }
     if (run.hasPrevious && (number !== NO_RUN || this.#wantsLinesBefore(run.startedAt))) {
       if (number !== run.number - 1) await this.#begin(run.number - 1, run.previousStartedAt);
-      if (!this.#run.isComplete) await this.#readPrevious();
+      if (!this.#run.isComplete) await this.#readPrevious(run.lastEndedBy);
     }
     await this.#begin(run.number, run.startedAt);
     if (run.hasPrevious && run.lastExit !== undefined)
@@ -298,13 +325,15 @@ class LogFollower {
     if (!isComplete) await this.#resume({});
   }
 
-  async #readPrevious(): Promise<void> {
+  async #readPrevious(endedBy: number | undefined): Promise<void> {
     try {
       await this.#resume({ previous: true });
+      await this.#checkEnd(endedBy);
     } catch (error) {
       // The kubelet has already deleted that log.
       if (!hasCode(error, 'invalid')) throw error;
       await this.reportUnread();
+      this.#run.end = undefined;
     }
     this.#run.isComplete = true;
     this.#progress = 'current';
@@ -327,6 +356,7 @@ class LogFollower {
       if (isLive) this.#progress = 'current';
       if (!(await this.#deliver(lines))) break;
     }
+    if (!isFirst && this.#run.end) this.#run.end.isInLine = response.endsInLine;
     if (response.error !== undefined) await this.#reportError(response.error, isFirst && wasBehind);
     // A log that has become empty was rotated.
     else if (isFirst && isResumed) return this.#crossGap(gap);
@@ -360,6 +390,7 @@ class LogFollower {
     this.#backoff.reset();
     const { until = Infinity } = this.#options.range ?? {};
     await this.#options.onLines(until === Infinity ? added : added.filter(({ at }) => at <= until));
+    (this.#run.end ??= new LogEnd()).add(added, this.#options.clock.now());
     // Read one minute further: if the clock was set back, later lines can have earlier timestamps.
     return (added[0]?.at ?? 0) <= until + 60_000;
   }

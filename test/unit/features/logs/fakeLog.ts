@@ -58,8 +58,8 @@ export class FakeLog {
   }
 
   /** Ends the responses that follow the log, as the kubelet does when the container exits. */
-  end(): void {
-    for (const response of this.#followers.keys()) response.end();
+  end(lastBytes = ''): void {
+    for (const response of this.#followers.keys()) response.end(lastBytes);
     this.#followers.clear();
   }
 

@@ -209,6 +209,8 @@ const REMOVED = 'unable to retrieve container logs for containerd://5f1c';
 const GAP = 'Some lines of web-0 may be missing here.';
 const RUNS = '[Some lines of web-0 are missing here: its earlier runs are no longer available.]';
 const TAIL = '[Earlier lines of web-0 are omitted. To read them, use Select Log Time Range.]';
+const IN_LINE = '[Some lines of web-0 may be missing here: its log ends in the middle of a line.]';
+const IN_BURST = '[Some lines of web-0 may be missing here: the container ended during a burst of output.]';
 const RESTARTED = '[web-0 was restarted: exit code 1.]';
 
 test("reports the kubelet's error for a removed container, unless its log was read to the end", async () => {
@@ -237,9 +239,12 @@ test("never shows an error of the kubelet as the container's line", async () => 
   for (const [body, expected] of [
     [REMOVED, `[${GAP} The kubelet reports: ${REMOVED}]\n`],
     [`1970-01-01T00:00:01Z up\n${watcher}`, `up\n[${GAP} The kubelet reports: ${watcher}]\n`],
-    [`1970-01-01T00:00:01Z fatal${notFound}`, 'fatal\n'],
-    ['1970-01-01T00:00:01Z fatalfailed to watch directory "/a": no such file or directory', 'fatal\n'],
-    [`1970-01-01T00:00:01Z ${REMOVED}`, `${REMOVED}\n`],
+    [`1970-01-01T00:00:01Z fatal${notFound}`, `fatal\n${IN_LINE}\n`],
+    [
+      '1970-01-01T00:00:01Z fatalfailed to watch directory "/a": no such file or directory',
+      `fatal\n${IN_LINE}\n`,
+    ],
+    [`1970-01-01T00:00:01Z ${REMOVED}\n`, `${REMOVED}\n`],
   ]) {
     const log = new FakeLog();
     log.phase = 'Failed';
@@ -265,6 +270,72 @@ test('reports that lines may be missing if the pod was deleted during an outage'
     await until('the log has ended', () => followed.received.ends.length > 0);
     assert.equal(followed.received.text, expected);
   }
+});
+
+/** Writes 50 KB within one second. */
+function writeBurst(log: FakeLog, seconds: number): void {
+  for (let i = 0; i < 500; i++) log.write(`${i} ${'.'.repeat(70)}`, seconds);
+}
+
+const exitedAt = (seconds: number) => ({
+  terminated: { exitCode: 1, finishedAt: new Date(seconds * 1000).toISOString() },
+});
+
+test('reports that the last lines of a deleted pod may be cut off, unless it was quiet', async () => {
+  for (const [last, quietMs, expected] of [
+    ['', 0, `bye\n${IN_BURST}\n`],
+    ['1970-01-01T00:00:01Z hal', 60_000, `bye\nhal\n${IN_LINE}\n`],
+    ['', 60_000, 'bye\n'],
+  ] as const) {
+    const log = new FakeLog();
+    await using followed = await follow(log);
+    await until('the log is followed', () => log.isFollowed);
+    writeBurst(log, 1);
+    log.write('bye', 1);
+    await until('the last line is shown', () => followed.lines().includes('bye'));
+    followed.clock.advance(quietMs);
+    followed.server.handle = (_request, response) => answerStatus(response, 404, 'NotFound');
+    log.end(last);
+    await until('the log has ended', () => followed.received.ends.length > 0);
+    assert.equal(followed.received.text.slice(followed.received.text.indexOf('bye')), expected);
+  }
+});
+
+test('reports each run that has ended during a burst once, also in the previous log', async () => {
+  for (const [endedAt, notices] of [
+    [1, [IN_BURST]],
+    [60, []],
+  ] as const) {
+    const log = new FakeLog();
+    writeBurst(log, 1);
+    log.restart();
+    log.lastState = exitedAt(endedAt);
+    const noticesIn = ({ text }: { text: string }) => text.match(/^\[.*\]$/gm) ?? [];
+    await using previous = await follow(log, { range: { previous: true } });
+    await until('the log has ended', () => previous.received.ends.length > 0);
+    assert.deepEqual(noticesIn(previous.received), notices);
+
+    writeBurst(log, 100);
+    log.state = exitedAt(100);
+    await using live = await follow(log, { fromStart: true });
+    await until(
+      'the second run is read',
+      () => live.received.text.endsWith(`${IN_BURST}\n`) && live.lines().length === 1_000,
+    );
+    live.server.handle = (_request, response) => answerStatus(response, 404, 'NotFound');
+    await until('the log has ended', () => live.received.ends.length > 0);
+    assert.deepEqual(noticesIn(live.received), [...notices, RESTARTED, IN_BURST]);
+  }
+});
+
+test("doesn't report the end of a run that is after the time range", async () => {
+  const log = new FakeLog();
+  log.write('wanted', 1);
+  writeBurst(log, 30);
+  log.state = exitedAt(30);
+  await using followed = await follow(log, { range: { since: 0, until: 10_000 } });
+  await until('the log has ended', () => followed.received.ends.length > 0);
+  assert.equal(followed.received.text, 'wanted\n');
 });
 
 test('says that earlier lines exist only if the tail has cut them', async () => {

@@ -1,0 +1,41 @@
+import type { LogLine } from './logLines.ts';
+
+/** A burst has this many characters, which is half of a pipe's buffer, within this time. */
+const BURST = { characters: 32 << 10, ms: 1_000 };
+/** A run that ends within this time (ms) after a burst has ended during it. A busy node is late. */
+const AFTER_BURST_MS = 5_000;
+
+/**
+ * Looks for signs that the log of a run lacks its last lines. When a container exits, a busy runtime drops
+ * the output that it hasn't read yet, and the kubelet ends the log without an error.
+ */
+export class LogEnd {
+  /** The size of the lines since a timestamp. */
+  #window = { since: -Infinity, characters: 0 };
+  /** The timestamp of the latest line of a burst, and when it was received. */
+  #burst: { readonly at: number; readonly receivedAt: number } | undefined;
+  #latest = 0;
+  /** Whether the last line had no line break. */
+  isInLine = false;
+
+  add(lines: readonly LogLine[], now: number): void {
+    let burstAt: number | undefined;
+    for (const { at, raw } of lines) {
+      // The rest of a long line has no timestamp.
+      if (at > 0) this.#latest = at;
+      if (Math.abs(this.#latest - this.#window.since) > BURST.ms)
+        this.#window = { since: this.#latest, characters: 0 };
+      this.#window.characters += raw.length;
+      if (this.#window.characters >= BURST.characters) burstAt = this.#latest;
+    }
+    if (burstAt !== undefined) this.#burst = { at: burstAt, receivedAt: now };
+  }
+
+  /** @param endedBy the end of the run by its node's clock. Undefined or Infinity if it is unknown. */
+  isInBurst(now: number, endedBy = Infinity): boolean {
+    if (!this.#burst) return false;
+    const { at, receivedAt } = this.#burst;
+    const quietMs = endedBy === Infinity ? Math.max(this.#latest - at, now - receivedAt) : endedBy - at;
+    return quietMs <= AFTER_BURST_MS;
+  }
+}

@@ -64,7 +64,7 @@ else
     await shows([...deleted, ...(await linesOf('added')), ...(await linesOf('third'))]);
     const notices = (await window.editorText()).match(/^\[.*\]$/gm) ?? [];
     assert.deepEqual(
-      notices.filter((notice) => !notice.startsWith('[Waiting for talk-0: ')),
+      notices.slice(1).filter((notice) => !notice.startsWith('[Waiting for talk-0: ')),
       ['[Pod talk-0 has ended. Waiting for its replacement…]', '[Pod talk-0 was re-created.]'],
     );
     await window.milestone('re-created');

@@ -128,8 +128,12 @@ journey(
     await action('Filter Log');
     await window.type('!/line|ready/');
     await add('hidden line', 'another error');
+    assert.match(
+      await window.editorText(),
+      /^\[StatefulSet web · container main · namespace logs · context /,
+    );
     await untilPasses(async () =>
-      assert.deepEqual((await text()).trim().split('\n').sort(), [
+      assert.deepEqual((await window.editorText()).trim().split('\n').slice(1).sort(), [
         '[Filter: !/line|ready/]',
         'web-0 first request',
         'web-0 green',

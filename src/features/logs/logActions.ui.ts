@@ -4,7 +4,7 @@ import { showStatus, withStatus } from '../../host/notify.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { filterProblem, type LogRange, parseRange } from './logs.ts';
-import type { PodLogs } from './podLogs.ui.ts';
+import { type PodLogs, titleOf } from './podLogs.ui.ts';
 import { logRequests } from './protocol.ts';
 
 interface Deps {
@@ -62,7 +62,9 @@ export async function saveLog(
 ): Promise<void> {
   const { uri } = podLogs.find(arg);
   const folder = vscode.workspace.workspaceFolders?.[0]?.uri ?? homeFolder;
-  const target = await vscode.window.showSaveDialog({ defaultUri: vscode.Uri.joinPath(folder, uri.path) });
+  const target = await vscode.window.showSaveDialog({
+    defaultUri: vscode.Uri.joinPath(folder, titleOf(uri)),
+  });
   if (!target) return;
   if (target.scheme !== 'file') {
     const message = vscode.l10n.t(

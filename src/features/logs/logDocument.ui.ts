@@ -23,6 +23,7 @@ interface View {
 /** Shows the latest lines of a log in a read-only document. Editors can follow the end of the log. */
 export class LogDocument {
   readonly #clock: Clock;
+  readonly #heading: readonly string[];
   readonly #update: () => void;
   /** Keyed by column, because VS Code creates a new editor whenever a tab is shown again. */
   readonly #views = new Map<vscode.ViewColumn | undefined, View>();
@@ -44,10 +45,15 @@ export class LogDocument {
   /** The editor of each request to scroll that may not have taken effect yet. */
   readonly #scrolling: vscode.TextEditor[] = [];
 
-  /** `update` makes VS Code ask for the text again. */
-  constructor(clock: Clock, update: () => void) {
+  /** `heading` always stays at the top. `update` makes VS Code ask for the text again. */
+  constructor(clock: Clock, heading: readonly string[], update: () => void) {
     this.#clock = clock;
+    this.#heading = heading;
     this.#update = update;
+  }
+
+  get isEmpty(): boolean {
+    return this.#lines.length === 0;
   }
 
   /** Returns the text for VS Code. */
@@ -56,7 +62,7 @@ export class LogDocument {
       'Earlier lines omitted. Pause the log to see more, or save it to get all loaded lines. Select Log Time Range loads older ones.',
     );
     const head = this.#caveat === undefined ? omitted : `${this.#caveat} ${omitted}`;
-    const lines = this.#isPartial ? [`[${head}]`, ...this.#lines] : this.#lines;
+    const lines = this.#heading.concat(this.#isPartial ? [`[${head}]`] : [], this.#lines);
     this.#given = { isProcessed: false, isCurrent: true, dropped: this.#dropped, lines };
     return lines.map((line) => `${line}\n`).join('');
   }
@@ -84,9 +90,10 @@ export class LogDocument {
     this.#anchors.clear();
     for (const [column, view] of this.#views) {
       if (view.isFollowing) continue;
-      const at = findLines(lines, this.#given.lines.slice(view.top, view.top + ANCHOR_LINES));
+      const top = Math.max(view.top, this.#heading.length);
+      const at = findLines(lines, this.#given.lines.slice(top, top + ANCHOR_LINES));
       if (at < 0) this.#views.delete(column);
-      else this.#anchors.set(column, at + (isPartial ? 1 : 0));
+      else this.#anchors.set(column, at + Math.min(view.top, this.#heading.length) + (isPartial ? 1 : 0));
     }
     this.#shown.dropped = -1;
     this.#lines = lines;

@@ -17,6 +17,7 @@ import type { LogLine } from './logLines.ts';
 import { LogMerge } from './logMerge.worker.ts';
 import {
   type Containers,
+  headingOf,
   isAll,
   isFollowed,
   isMerged,
@@ -24,6 +25,7 @@ import {
   type LogView,
   type OpenLog,
   rangeTexts,
+  refsOf,
   SHOWN,
 } from './logs.ts';
 import { cannotStore, LogViewer } from './logViewer.worker.ts';
@@ -109,8 +111,9 @@ export class LogStream implements Disposable {
     return save(path, this.#savedParts());
   }
 
-  /** A file can be renamed, so its first lines name the range. */
+  /** A file can be renamed, so its first lines name the source and the range. */
   async *#savedParts(): AsyncGenerator<string> {
+    for (const line of headingOf(this.#request.of)) yield `${line}\n`;
     for (const text of rangeTexts(this.#request.range)) yield `[${text}]\n`;
     yield* this.#viewer.all();
   }
@@ -249,6 +252,7 @@ export class LogStream implements Disposable {
         tail,
         merge: this.#merge,
         isEachNamed: ('set' in of ? [of] : of.pods).some((one) => isAll(one.containers)),
+        isNamespaceNamed: refsOf(of).some(({ namespace }) => namespace !== pod.namespace),
         containersOf: (next) => {
           const room = log.containers.length + Math.max(0, MAX_CONTAINERS - this.#containerCount);
           return this.#fit(namesIn(next, containers), room);

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { visible } from '../../base/visible.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 
 /** The names of one container or of all. If empty, the first container of each pod is used. */
@@ -42,10 +43,43 @@ export function rangeTexts({ since, until, previous }: LogRange): readonly strin
 export interface LogSource {
   /** The start of the tab's title, such as `web-0`. */
   readonly name: string;
-  /** Distinguishes logs of the same name. */
-  readonly key: string;
   readonly of: LogPods;
   readonly range: LogRange;
+}
+
+export function refsOf(of: LogPods): readonly (PodRef | SetRef)[] {
+  return 'set' in of ? [of.set] : of.pods.map(({ pod }) => pod);
+}
+
+/** Returns a text that is the same for two sources if they have the same lines. */
+export function sourceId({ of, range: { since, until, previous = false } }: LogSource): string {
+  const parts = 'set' in of ? [{ ref: of.set, ...of }] : of.pods.map((one) => ({ ref: one.pod, ...one }));
+  // *All containers* is the same log after an update has added one.
+  const names = parts.map(({ ref, containers }) => [
+    ref.context,
+    ref.namespace,
+    ref.name,
+    isAll(containers) || containers,
+  ]);
+  return JSON.stringify(['set' in of && of.set.kind, names, since, until, previous]);
+}
+
+/** Returns the first lines of a tab or saved file: one notice for each namespace and container. */
+export function headingOf(of: LogPods): readonly string[] {
+  const line = (subject: string, place: string): string => `[${visible(`${subject} · ${place}`)}]`;
+  if ('set' in of) return [line(`${of.set.kind} ${of.set.name}`, placeText(of.set, of.containers))];
+  const byPlace = Map.groupBy(of.pods, ({ pod, containers }) => placeText(pod, containers));
+  return [...byPlace].map(([place, pods]) => {
+    const names = pods.map(({ pod }) => pod.name).join(', ');
+    return line(pods.length === 1 ? l10n.t('Pod {0}', names) : l10n.t('Pods {0}', names), place);
+  });
+}
+
+function placeText({ context, namespace }: PodRef | SetRef, containers: Containers): string {
+  const [name] = containers;
+  const one = name === undefined ? l10n.t('first container') : l10n.t('container {0}', name);
+  const chosen = isAll(containers) ? l10n.t('all containers') : one;
+  return l10n.t('{0} · namespace {1} · context {2}', chosen, namespace, context);
 }
 
 /** Returns whether each line starts with the name of its pod. */
@@ -54,12 +88,12 @@ export function isMerged(of: LogPods): boolean {
 }
 
 /**
- * Returns the title of a tab, such as `web-0.previous.log` or `web.since-10h15.pods.log`. *Save Log* proposes
- * it as a file name, so it has no colon. `copy` numbers the tabs that would have the same title.
+ * Returns the title of a tab, such as `web-0.previous.log` or `web.since-10h15 (prod).pods.log`. *Save Log*
+ * proposes it as a file name, so it has no colon. `marks` tell it from other tabs.
  */
-export function logTitle({ name, of, range }: LogSource, now: number, copy = 1): string {
+export function logTitle({ name, of, range }: LogSource, now: number, marks: readonly string[] = []): string {
   const parts = [name, range.previous && 'previous', timesInTitle(range, now)].filter(Boolean);
-  return `${parts.join('.')}${copy > 1 ? ` (${copy})` : ''}${isMerged(of) ? '.pods' : ''}.log`;
+  return `${parts.join('.')}${marks.length > 0 ? ` (${marks.join(', ')})` : ''}${isMerged(of) ? '.pods' : ''}.log`;
 }
 
 function timesInTitle({ since, until }: LogRange, now: number): string {

@@ -46,6 +46,8 @@ interface Deps {
   readonly tail?: number;
   /** Whether each line is labeled with its container. */
   readonly isEachNamed: boolean;
+  /** Whether the pod's name is followed by its namespace, as in `db-0.prod`. */
+  readonly isNamespaceNamed: boolean;
   /** The lineage of each followed pod by its UID, for reading another range after the pod is gone. */
   readonly lineages: Map<string, Lineage>;
   /** Returns the containers to follow in a successor. */
@@ -84,7 +86,7 @@ export class MemberLog {
         const result = await this.#followPod(fromStart, signal);
         const lineage = lineages.get(uid) ?? { member: { type: 'pod', name }, predecessors: [] };
         if (result === 'wasGone') {
-          this.#report(l10n.t('The lines of the deleted pod {0} are no longer available.', name));
+          this.#report(l10n.t('The lines of the deleted pod {0} are no longer available.', this.#label));
           const current = !fromStart && (await currentPod(session, this.pod, lineage, signal));
           if (current) {
             this.#continueWith(current);
@@ -93,11 +95,11 @@ export class MemberLog {
         }
         if (!isFollowed(range)) break;
         if (!needsSuccessor()) {
-          if (result !== 'failed') this.#report(l10n.t('Pod {0} has ended.', name));
+          if (result !== 'failed') this.#report(l10n.t('Pod {0} has ended.', this.#label));
           break;
         }
         if (result !== 'failed')
-          this.#report(l10n.t('Pod {0} has ended. Waiting for its replacement…', name));
+          this.#report(l10n.t('Pod {0} has ended. Waiting for its replacement…', this.#label));
         this.#enter(result === 'failed' ? 'failed' : 'waiting');
         const { member, predecessors } = lineage;
         this.#continueWith(await successor(session.store, this.pod, member, signal, predecessors));
@@ -109,6 +111,11 @@ export class MemberLog {
     this.#enter('ended');
   }
 
+  get #label(): string {
+    const { name, namespace } = this.pod;
+    return this.#deps.isNamespaceNamed ? `${name}.${namespace}` : name;
+  }
+
   #enter(state: State): void {
     this.state = state;
     this.#deps.onDidChangeState();
@@ -116,8 +123,8 @@ export class MemberLog {
 
   #continueWith(next: Pod): void {
     const { name, uid } = next.meta;
-    this.#report(l10n.t('Pod {0} was re-created.', name));
     this.pod = { ...this.pod, name, uid };
+    this.#report(l10n.t('Pod {0} was re-created.', this.#label));
     this.containers = this.#deps.containersOf(next);
     this.#enter('following');
   }
@@ -143,7 +150,7 @@ export class MemberLog {
     const write = this.#writer();
     const followContainer = async (container: string | undefined): Promise<'ended' | 'failed' | 'gone'> => {
       const input = this.#input(container);
-      const name = isEachNamed && container !== undefined ? `${pod.name}/${container}` : pod.name;
+      const name = isEachNamed && container !== undefined ? `${this.#label}/${container}` : this.#label;
       const onLines = (lines: readonly LogLine[]): Promise<void> => watch.writing(write(input, lines));
       const { onDidChangePod } = watch;
       const options = { pod, container, name, clock, range, tail, fromStart, onLines, onDidChangePod };

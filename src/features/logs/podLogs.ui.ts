@@ -2,11 +2,20 @@ import * as vscode from 'vscode';
 import { type ErrorData, UserError, withRemedy } from '../../base/errors.ts';
 import { systemClock } from '../../base/timers.ts';
 import { logScheme } from '../../host/contributions.ts';
-import { documentUri } from '../../host/documentUri.ts';
+import { documentUri, parseDocumentUri } from '../../host/documentUri.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { streamEnded } from '../../state/protocol.ts';
 import { LogDocument } from './logDocument.ui.ts';
-import { isMerged, type LogPart, type LogRange, type LogSource, logTitle, type LogView } from './logs.ts';
+import {
+  headingOf,
+  type LogPart,
+  type LogRange,
+  type LogSource,
+  logTitle,
+  type LogView,
+  refsOf,
+  sourceId,
+} from './logs.ts';
 import { logData, logRequests } from './protocol.ts';
 
 interface PodLog {
@@ -112,7 +121,7 @@ export class PodLogs {
   async #start(source: LogSource, lastExits: string | undefined, origin: PodLog | undefined): Promise<Tab> {
     const uri = this.#unusedUri(source);
     const id = uri.toString();
-    const document = new LogDocument(systemClock, () => this.#changed.fire(uri));
+    const document = new LogDocument(systemClock, headingOf(source.of), () => this.#changed.fire(uri));
     const view = { filter: '', timestamps: false, ...origin?.view, paused: false };
     const log = { uri, source, document, lastExits, view };
     this.#logs.set(id, log);
@@ -130,10 +139,20 @@ export class PodLogs {
     return log;
   }
 
+  /** A title has the namespace and the context as far as they differ from those of an open log. */
   #unusedUri(source: LogSource): vscode.Uri {
+    const { context = '', namespace = '' } = refsOf(source.of)[0] ?? {};
+    const open = [...this.#logs.values()];
+    const others = open.flatMap((tab) => refsOf(tab.source.of));
+    let place: readonly string[] = others.some((ref) => ref.namespace !== namespace) ? [namespace] : [];
+    // The name of an EKS context is an ARN, which ends with the name of the cluster.
+    if (others.some((ref) => ref.context !== context))
+      place = [...context.split(/[/:\\]/).slice(-1), namespace];
+    const titles = new Set(open.map(({ uri }) => titleOf(uri)));
     for (let copy = 1; ; copy++) {
-      const uri = documentUri(logScheme, `/${logTitle(source, Date.now(), copy)}`, source.key);
-      if (!this.#logs.has(uri.toString())) return uri;
+      const title = logTitle(source, Date.now(), copy > 1 ? [...place, String(copy)] : place);
+      if (!titles.has(title))
+        return documentUri(logScheme, `/${context.replaceAll('/', '-')}/${namespace}/${title}`);
     }
   }
 
@@ -169,16 +188,14 @@ export class PodLogs {
   }
 }
 
+export function titleOf(uri: vscode.Uri): string {
+  const { path } = parseDocumentUri(uri);
+  return path.slice(path.lastIndexOf('/') + 1);
+}
+
 /** Returns whether a tab has everything that a new tab for `wanted` would read. */
 function isUpToDate(tab: Tab, wanted: LogSource, lastExits: string | undefined): boolean {
-  // The name of one container's log depends on the command that opened it.
-  const nameOf = ({ name, of }: LogSource): unknown =>
-    'pods' in of && !isMerged(of) ? of.pods.map(({ pod, containers }) => [pod.name, containers]) : name;
-  const idOf = (source: LogSource): string => {
-    const { since, until, previous = false } = source.range;
-    return JSON.stringify([nameOf(source), source.key, since, until, previous]);
-  };
-  if (idOf(tab.source) !== idOf(wanted)) return false;
+  if (sourceId(tab.source) !== sourceId(wanted)) return false;
   if (!wanted.range.previous) return !tab.end;
   return lastExits !== undefined && lastExits === tab.lastExits && tab.end?.isFinal !== false;
 }
@@ -186,10 +203,10 @@ function isUpToDate(tab: Tab, wanted: LogSource, lastExits: string | undefined):
 function textOf(log: Tab | undefined): string {
   if (!log) return `[${vscode.l10n.t('This log is no longer updated. Open it again from the pod.')}]\n`;
   const text = log.document.give();
-  if (text !== '') return text;
+  if (!log.document.isEmpty) return text;
   return log.source.range.since
-    ? `[${vscode.l10n.t('No lines in the selected time range yet.')}]\n`
-    : `[${vscode.l10n.t('Waiting for log lines…')}]\n`;
+    ? `${text}[${vscode.l10n.t('No lines in the selected time range yet.')}]\n`
+    : `${text}[${vscode.l10n.t('Waiting for log lines…')}]\n`;
 }
 
 /** A log that has ended gets another text if its view changes. That text must not look live. */

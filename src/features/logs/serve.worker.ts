@@ -1,10 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 import type { Services } from '../../state/session/services.ts';
 import { Stream } from '../../state/session/stream.ts';
 import { lastExits } from './lastExits.worker.ts';
-import type { LogPart, LogPods } from './logs.ts';
+import { type LogPart, refsOf } from './logs.ts';
 import { LogStream } from './logStream.worker.ts';
 import type { Lineage } from './memberLog.worker.ts';
 import { logData, logRequests } from './protocol.ts';
@@ -64,8 +63,4 @@ export function serveLogs(services: Services): void {
   router.on(logRequests.viewLog, ({ id, view }) => logOf(id).show(view));
   router.on(logRequests.saveLog, ({ id, path }) => logOf(id).save(path));
   router.on(logRequests.closeLog, ({ id }) => close(id));
-}
-
-function refsOf(of: LogPods): readonly (PodRef | SetRef)[] {
-  return 'set' in of ? [of.set] : of.pods.map(({ pod }) => pod);
 }

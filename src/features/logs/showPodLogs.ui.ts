@@ -11,7 +11,7 @@ import { viewRequests } from '../../views/protocol.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import { isMember, isSecondPod } from '../../views/rows/rows.ts';
 import { present } from '../../views/text/present.ts';
-import { isAll, isMerged, type LogRange } from './logs.ts';
+import { isAll, type LogRange } from './logs.ts';
 import type { PodLogs } from './podLogs.ui.ts';
 
 type Choice = ({ readonly set: SetRef } & Containers) | { readonly pods: readonly PodFacts[] };
@@ -31,7 +31,7 @@ export async function showPodLogs(
   for (const { pod, name } of containers) await openContainer(podLogs, pod, name);
   if (choices.length + containers.length === 0) choices.push(await choose(worker, args, title));
   for (const choice of choices) {
-    if ('set' in choice) await openSet(podLogs, choice.set, await pickContainers(choice));
+    if ('set' in choice) await openSet(podLogs, choice, await pickContainers(choice));
     else await openPods(podLogs, choice.pods, pickContainers);
   }
 }
@@ -60,7 +60,6 @@ function openContainer(
 ): Promise<void> {
   return podLogs.open({
     name: `${pod.name}.${container}`,
-    key: keyOf(pod.context, pod.namespace),
     of: { pods: [{ pod, containers: [container] }] },
     range,
   });
@@ -104,11 +103,13 @@ async function choose(worker: WorkerClient, args: readonly unknown[], title: str
   return some.length > 0 ? { pods: some.map(({ pod }) => pod) } : { set, ...containers };
 }
 
-function openSet(podLogs: PodLogs, set: SetRef, containers: readonly string[]): Promise<void> {
-  const { context, namespace, kind, name } = set;
+function openSet(
+  podLogs: PodLogs,
+  { set, containers: offered }: { readonly set: SetRef } & Containers,
+  containers: readonly string[],
+): Promise<void> {
   return podLogs.open({
-    name,
-    key: keyOf(context, namespace, kind, choiceKey(containers)),
+    name: withContainer(set.name, offered, containers),
     of: { set, containers },
     range: {},
   });
@@ -121,28 +122,14 @@ async function openPods(
 ): Promise<void> {
   const chosen: { pod: PodFacts['ref']; containers: readonly string[] }[] = [];
   for (const pod of pods) chosen.push({ pod: pod.ref, containers: await pickContainers(pod) });
-  const [first] = chosen;
+  const [first] = pods;
   if (!first) return;
-  const { context, namespace, name } = first.pod;
-  const of = { pods: chosen };
-  const only = !isMerged(of) && (pods[0]?.containers.length ?? 0) > 1 ? first.containers : [];
-  const otherPods = chosen.length > 1 ? `+${chosen.length - 1}` : '';
-  const merged = isMerged(of)
-    ? chosen.map(({ pod, containers }) => `${pod.namespace}/${pod.name}/${choiceKey(containers)}`)
-    : [];
-  await podLogs.open({
-    name: [name + otherPods, ...only].join('.'),
-    key: keyOf(context, namespace, ...merged),
-    of,
-    range: {},
-  });
+  const name = first.ref.name + (pods.length > 1 ? `+${pods.length - 1}` : '');
+  const names = [...new Set(chosen.flatMap(({ containers }) => containers))];
+  await podLogs.open({ name: withContainer(name, first.containers, names), of: { pods: chosen }, range: {} });
 }
 
-/** *All containers* is the same log after an update has added one. */
-function choiceKey(containers: readonly string[]): string {
-  return isAll(containers) ? '*' : containers.join();
-}
-
-function keyOf(...parts: readonly string[]): string {
-  return parts.map(encodeURIComponent).join('&');
+/** Adds the container to the name of a log, if it is one of several. */
+function withContainer(name: string, offered: readonly string[], chosen: readonly string[]): string {
+  return offered.length > 1 && !isAll(chosen) ? [name, ...chosen].join('.') : name;
 }

@@ -158,8 +158,13 @@ describe('a log is complete, or says what is missing', { skip, concurrency: 10 }
           await worker.client.request(logRequests.saveLog, { id: tab.id, path });
           saved = await readFile(path, 'utf8');
           assertComplete(saved, tab, 'pods' in tab.of ? tab.of.pods[0]?.pod.name : undefined);
-          const lines = saved.replace(/^(?:\[Only lines .*\]\n)+/, '');
-          assert.equal(lines !== saved, Boolean(range.previous ?? range.since), 'The file names its range');
+          const belowHeading = saved.slice(saved.indexOf('\n') + 1);
+          const lines = belowHeading.replace(/^(?:\[Only lines .*\]\n)+/, '');
+          assert.equal(
+            lines !== belowHeading,
+            Boolean(range.previous ?? range.since),
+            'The file names its range',
+          );
           assert.ok(lines.endsWith(tab.shown) && (tab.shown !== '' || lines === ''), 'The editor differs');
         }, 30_000).catch((error: Error) =>
           assert.fail(`${error.message}\n${tab.id} ${JSON.stringify(range)}\n${outline(saved)}`),

@@ -22,7 +22,7 @@ async function pass(ms: number): Promise<void> {
 }
 
 /** A log in an editor that shows 20 lines. */
-function open() {
+function open(heading: readonly string[] = []) {
   const shown = { text: '', top: 0, updates: 0 };
   const lines = (): readonly string[] => shown.text.split('\n');
   const editor = {
@@ -37,7 +37,7 @@ function open() {
       shown.top = type === undefined ? Math.max(0, start.line - 20) : start.line;
     },
   } as unknown as TextEditor;
-  const log = new LogDocument(clock, () => {
+  const log = new LogDocument(clock, heading, () => {
     shown.updates++;
     shown.text = log.give();
     log.processed([editor]);
@@ -95,9 +95,9 @@ test('shows new lines immediately, unless the text has just changed', async () =
 });
 
 test('keeps the scroll position when the text is replaced', async () => {
-  const { log, shown, firstLine, scrollTo } = open();
+  const { log, shown, firstLine, scrollTo } = open(['[Pod a]', '[Pod b]']);
   log.add({ text: numbered(500, 600), starts: 'later', isNewView: true });
-  await scrollTo(30);
+  await scrollTo(32);
   assert.equal(firstLine(), 'line 529');
   log.add({ text: numbered(0, 700), starts: 'first', isNewView: true });
   assert.equal(firstLine(), 'line 529');
@@ -193,7 +193,7 @@ test("keeps following if an editor that can't scroll beyond the last line become
 test('shows lines that arrive while the document is being opened', async () => {
   // VS Code ignores changes until the document is open.
   let update = (): unknown => undefined;
-  const log = new LogDocument(clock, () => update());
+  const log = new LogDocument(clock, [], () => update());
   let text = log.give();
   log.add({ text: 'first\n', starts: 'first', isNewView: true });
   update = () => (text = log.give());

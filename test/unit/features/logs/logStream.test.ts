@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import type { LogPart, LogPods, LogRange } from '../../../../src/features/logs/logs.ts';
@@ -176,6 +179,27 @@ test('reads another range from the pod that has replaced the one whose log was o
     await opened.untilShown('I am agent-next.');
     assert.equal(opened.received.text, `${lost}\n[Pod agent-next was re-created.]\nI am agent-next.\n`);
   }
+});
+
+test('names the source and the range in a saved log', async () => {
+  await using opened = await openSet({ previous: true }, ['main']);
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'kubesets-log-'));
+  const path = join(folder.path, 'saved.log');
+  await opened.log.save(path);
+  assert.equal(
+    await readFile(path, 'utf8'),
+    '[DaemonSet agent · container main · namespace shop · context c]\n[Only lines from before the last restart]\n',
+  );
+});
+
+test('names the namespace in each line if the pods are in several', async () => {
+  await using opened = await openSet();
+  const pods = ['staging', 'prod'].map((namespace) => ({
+    pod: { context: 'c', namespace, name: 'db-0', uid: 'db-0' },
+    containers: [],
+  }));
+  await opened.read({ pods }, {});
+  await opened.untilShown('db-0.staging I am', 'db-0.prod I am');
 });
 
 test("names the pods whose log can't be read, and shows the others", async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { logTitle, parseFilter, parseRange } from '../../../../src/features/logs/logs.ts';
+import { headingOf, logTitle, parseFilter, parseRange } from '../../../../src/features/logs/logs.ts';
 
 test('distinguishes texts, regular expressions and exclusions', () => {
   assert.deepEqual(parseFilter('/var/log'), { isExcluding: false, text: '/var/log' });
@@ -54,8 +54,22 @@ test('names the source of a log in its title', () => {
     [parseRange('22:00 - 23:00', now), 'web.2026-05-01-22h00-to-23h00.pods.log'],
     [parseRange('22:00 - 6:00', now), 'web.2026-05-01-22h00-to-2026-05-02-06h00.pods.log'],
   ] as const)
-    assert.equal(
-      logTitle({ name: 'web', key: '', of: { set, containers: [] }, range: range ?? {} }, now),
-      title,
-    );
+    assert.equal(logTitle({ name: 'web', of: { set, containers: [] }, range: range ?? {} }, now), title);
+});
+
+test('names each namespace and container of a log in its heading', () => {
+  const set = { context: 'c', kind: 'DaemonSet', namespace: 'shop', name: 'web', uid: 's' } as const;
+  assert.deepEqual(headingOf({ set, containers: ['main', 'side'] }), [
+    '[DaemonSet web · all containers · namespace shop · context c]',
+  ]);
+  const pod = (name: string, namespace: string, container: string) => ({
+    pod: { context: 'a\nb', namespace, name, uid: '' },
+    containers: [container],
+  });
+  const pods = [pod('db-0', 'a', 'x'), pod('db-0', 'b', 'x'), pod('db-1', 'a', 'x'), pod('db-2', 'a', 'y')];
+  assert.deepEqual(headingOf({ pods }), [
+    '[Pods db-0, db-1 · container x · namespace a · context a b]',
+    '[Pod db-0 · container x · namespace b · context a b]',
+    '[Pod db-2 · container y · namespace a · context a b]',
+  ]);
 });

@@ -38,6 +38,7 @@ async function follow(owner: StatefulSet | DaemonSet, old: string, name: string)
     merge: { add: () => ({ write, dispose: () => undefined }) },
     range: {},
     isEachNamed: false,
+    isNamespaceNamed: false,
     lineages: new Map(),
     containersOf: () => ['main'],
     takesError: () => false,

@@ -10,7 +10,8 @@ const { pauseLog, selectLogRange, togglePreviousLog } =
   await import('../../../../src/features/logs/logActions.ui.ts');
 
 const pod = { context: 'c', namespace: 'shop', name: 'web-0', uid: 'u' };
-const live: LogSource = { name: 'web-0', key: 'c&shop', of: { pods: [{ pod, containers: [] }] }, range: {} };
+const live: LogSource = { name: 'web-0', of: { pods: [{ pod, containers: ['main'] }] }, range: {} };
+const HEADING = '[Pod web-0 · container main · namespace shop · context c]\n';
 
 /** Shows the live log in a fake window. The log has the line `first`. */
 async function open() {
@@ -18,7 +19,7 @@ async function open() {
   let provider: { provideTextDocumentContent(uri: Uri): string };
   let active: Uri;
   Object.assign(Uri, {
-    from: ({ path, query }: { path: string; query: string }) => new Uri(`${path}?${query}`),
+    from: ({ path }: { path: string }) => Object.assign(new Uri(path), { query: '' }),
   });
   Object.assign(workspace, {
     registerTextDocumentContentProvider: (_: string, given: typeof provider) => (provider = given),
@@ -52,8 +53,9 @@ async function open() {
     opened,
     send,
     tab: () => podLogs.find(active),
-    title: () => /^\/([^?]*)/.exec(active.path)?.[1],
-    text: (uri: object = active) => provider.provideTextDocumentContent(uri as Uri),
+    title: () => active.path.split('/').at(-1),
+    wholeText: () => provider.provideTextDocumentContent(active),
+    text: (uri: object = active) => provider.provideTextDocumentContent(uri as Uri).replace(HEADING, ''),
     run: (command: typeof pauseLog, ...answers: readonly string[]): Promise<void> => {
       fake.reset(...answers);
       return command({ podLogs }, active);
@@ -152,6 +154,32 @@ test("returns to a container's live log, whichever command has named it", async 
   const { podLogs, opened, title } = await open();
   await podLogs.open({ ...live, name: 'web-0.main' });
   assert.deepEqual([opened.length, title()], [1, 'web-0.log']);
+});
+
+test('names the context, namespace and container of a log, even after its first lines are dropped', async () => {
+  const { send, tab, wholeText } = await open();
+  assert.deepEqual([tab().uri.path, wholeText()], ['/c/shop/web-0.log', `${HEADING}first\n`]);
+  send(logData, { text: 'line\n'.repeat(6_000) });
+  assert.ok(wholeText().startsWith(`${HEADING}[Earlier lines omitted.`));
+});
+
+test('gives each open log another title', async () => {
+  const { podLogs, title } = await open();
+  const of = (...changes: readonly object[]) => ({
+    pods: changes.map((change) => ({ pod: { ...pod, ...change }, containers: ['main'] })),
+  });
+  for (const [source, expected] of [
+    [{ name: 'web-0+1', of: of({}, { name: 'web-1' }) }, 'web-0+1.pods.log'],
+    [{ name: 'web-0+1', of: of({}, { name: 'web-2' }) }, 'web-0+1 (2).pods.log'],
+    [{ of: of({ namespace: 'prod' }) }, 'web-0 (prod).log'],
+    [{ of: of({ namespace: 'prod' }), range: { previous: true } }, 'web-0.previous (prod).log'],
+    [{ of: of({ context: 'arn:aws:eks:cluster/live' }) }, 'web-0 (live, shop).log'],
+    [{ of: of({ context: 'other/live' }) }, 'web-0 (live, shop, 2).log'],
+    [{}, 'web-0.log'],
+  ] as const) {
+    await podLogs.open({ ...live, ...source });
+    assert.equal(title(), expected);
+  }
 });
 
 test('combines overlapping changes of the view, and discards a rejected change', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type LogPods, type LogSource, logTitle } from '../../../../src/features/logs/logs.ts';
+import { type LogPods, type LogSource, logTitle, sourceId } from '../../../../src/features/logs/logs.ts';
 import type { Row } from '../../../../src/views/rows/rows.ts';
 import { fake } from '../../../support/fakeVscode.ts';
 
@@ -38,7 +38,7 @@ async function opened(rows: readonly Row[], ...answers: readonly string[]) {
   const worker = { request };
   const nodes = rows.map((row) => ({ row }));
   await showPodLogs({ worker, podLogs } as never, nodes[0], nodes);
-  keys = logs.map(({ name, key }) => `${name}?${key}`);
+  keys = logs.map(sourceId);
   return logs.map(({ of, ...source }) => ({
     name: logTitle({ of, ...source }, 0),
     pods: 'set' in of ? of.set.name : of.pods.map((one) => one.pod.name),
@@ -59,11 +59,13 @@ test('opens the log of a whole set, and asks only once which containers to show'
     { name: 'web.pods.log', pods: 'web', containers: ['main', 'agent'] },
   ]);
   assert.deepEqual(await opened([pod(0, ['main', 'agent']), pod(1, ['main', 'agent'])], 'agent'), [
-    { name: 'web-0+1.pods.log', pods: ['web-0', 'web-1'], containers: ['agent', 'agent'] },
+    { name: 'web-0+1.agent.pods.log', pods: ['web-0', 'web-1'], containers: ['agent', 'agent'] },
   ]);
   assert.equal(fake.texts('pick').length, 1);
   const [one] = await opened([pod(0, ['main', 'agent'])], 'agent');
   assert.equal(one?.name, 'web-0.agent.log');
+  const [ofSet] = await opened([row], 'agent');
+  assert.equal(ofSet?.name, 'web.agent.pods.log');
 });
 
 test("offers a container that only a node's new pod has for the log of a set", async () => {

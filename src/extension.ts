@@ -120,7 +120,7 @@ function registerFeatures(context: vscode.ExtensionContext, register: Register, 
   void views.whenVisible('sets').then(() => completeStep('see'));
   // Register these early, because VS Code can restore editors before a command runs.
   register(registerInstallGuides());
-  const liveEdits = register(new LiveEdits());
+  const liveEdits = register(new LiveEdits(workspaceState, log));
   register(offerMongoDB());
   register(registerTools({ worker, lint: editor.lintText }));
   register(rememberForwards({ worker, forwards, views, workspaceState, log }));

@@ -19,8 +19,10 @@ import type { StoredForwards } from './features/forward/rememberForwards.ui.ts';
 import type { StoredChoices } from './host/choices.ts';
 import type { StoredIds } from './host/clusterIds.ts';
 import { eachEntry, eachItem, type Formats, whole } from './host/storedState.ts';
+import type { StoredEdit, StoredEdits } from './operations/edit/liveEdits.ui.ts';
 import type { StoredSets } from './operations/volumes/savedSets.ui.ts';
 import type { SavedSet } from './plans/model/savedSet.ts';
+import type { SetRef } from './state/objects/refs.ts';
 
 // Every later release must open what a release has stored: see "Stored state" in docs/architecture.md.
 
@@ -68,16 +70,31 @@ const chart = objectWith({
   release: optional(anyOf(exactly('none'), objectWith({ name: isString, namespace: isString }))),
 });
 
+const setRef = objectWith<SetRef>({ ...objectRef, kind: setKind });
+
+const unsavedEdit = objectWith<StoredEdit>({
+  id: isString,
+  set: objectWith<StoredEdit['set']>({
+    ...objectRef,
+    kind: anyOf(setKind, exactly('ConfigMap')),
+    usedBy: optional(setRef),
+  }),
+  contextLabel: isString,
+  openedAt: isNumber,
+  base: isMap,
+});
+
 const savedSet = objectWith<SavedSet>({
-  set: objectWith<SavedSet['set']>({ ...objectRef, kind: setKind }),
+  set: setRef,
   manifest: isDefinition,
   heldTemplate: optional(isMap),
   savedAt: optional(isNumber),
 });
 
-export const workspaceFormats: Formats<StoredForwards & StoredVolumes & StoredChoices> = {
+export const workspaceFormats: Formats<StoredForwards & StoredVolumes & StoredChoices & StoredEdits> = {
   forwards: eachItem(entryOf(forward)),
   unclosedVolumes: eachItem(entryOf(volume)),
+  unsavedEdits: eachItem(unsavedEdit),
   context: whole(isString),
   namespaces: eachItem(isString),
   namespacesByContext: eachItem(entryOf(listOf(isString))),

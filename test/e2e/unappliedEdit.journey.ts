@@ -44,7 +44,7 @@ journey(
     await assertAsks();
     await close('Save');
     assert.match((await window.dialog('Cancel')).detail, /busybox:mine/);
-    await window.toast(/haven't been applied/);
+    assert.match(await window.toast(/haven't been applied/), /^Your changes/);
     await assertAsks();
 
     // Refused by the server.
@@ -84,5 +84,36 @@ journey(
     const live = await cluster.get<LiveSet>('statefulset', 'draft', namespace);
     assert.equal(live?.spec?.template?.spec?.containers?.[0]?.image, 'busybox:mine');
     assert.equal(await window.page.locator('.monaco-dialog-box').count(), 0);
+  },
+);
+
+journey(
+  'reloaded-edit',
+  "applies an unsaved live edit after the window was reloaded, and keeps someone else's change",
+  { settings: { 'files.autoSave': 'afterDelay', 'files.autoSaveDelay': 50 } },
+  async ({ window, cluster }) => {
+    const namespace = 'reloaded-edit';
+    await cluster.create(namespace, statefulSet('draft', 0));
+    await window.openView('Kube Sets');
+    await window.row(namespace).waitFor();
+    await window.menu('draft', 'Edit Workload');
+    await untilPasses(async () => assert.match(await window.editorText(), /^# The live StatefulSet/));
+    await replaceText(window, 'busybox:1.37', 'busybox:mine');
+    await window.untilBackedUp('busybox:mine');
+    await window.idle();
+    await window.reload();
+    await cluster.patch('sts', 'draft', namespace, { spec: { minReadySeconds: 7 } });
+    await window.page.locator('.codelens-decoration', { hasText: 'Apply Changes' }).waitFor();
+    await window.noToasts();
+
+    await window.palette('File: Save');
+    assert.match((await window.dialog('Apply')).detail, /busybox:mine/);
+    await untilPasses(async () => assert.deepEqual(await window.tabs(), []));
+    const { spec } = (await cluster.get<LiveSet>('statefulset', 'draft', namespace)) ?? assert.fail();
+    assert.partialDeepStrictEqual(spec, {
+      minReadySeconds: 7,
+      template: { spec: { containers: [{ image: 'busybox:mine' }] } },
+    });
+    await window.noToasts();
   },
 );

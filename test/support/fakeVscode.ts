@@ -300,6 +300,10 @@ export const l10n = {
     text.replace(/\{(\d+)\}/g, (_, i) => String(values[Number(i)])),
 };
 
+export class WorkspaceEdit {
+  replace(): void {}
+}
+
 export class Range {
   readonly start: { readonly line: number };
 

@@ -9,6 +9,8 @@ import { ClusterIds } from '../../src/host/clusterIds.ts';
 import { type Formats, StoredState } from '../../src/host/storedState.ts';
 import { clusterId } from '../../src/kube/auth/clusterIdentity.ts';
 import type { ClusterIdentity } from '../../src/kube/auth/types.ts';
+import { fromFingerprints } from '../../src/operations/edit/fingerprints.ts';
+import type { StoredEdits } from '../../src/operations/edit/liveEdits.ui.ts';
 import { SavedSets } from '../../src/operations/volumes/savedSets.ui.ts';
 import type { AnySet } from '../../src/plans/model/item.ts';
 import { parseDefinition } from '../../src/plans/model/savedSet.ts';
@@ -127,6 +129,15 @@ test('opens the namespaces and overlays that format 2 stores for each context', 
     [['prod', 'staging'], ['dev'], ['staging']],
   );
   assert.deepEqual(logged, []);
+});
+
+test('rebuilds the base of an unsaved edit of format 3', async () => {
+  const stored = fixture('workspaceState', 'format-3') as StoredEdits;
+  const { get, logged } = open(stored);
+  assert.deepEqual([get('unsavedEdits'), logged], [stored.unsavedEdits, []]);
+  const { id, base } = stored.unsavedEdits[0] ?? assert.fail();
+  const object = { kind: 'ConfigMap', data: { mode: 'fast' } };
+  assert.deepEqual(await fromFingerprints(base, id, [object]), object);
 });
 
 test("doesn't store a value that it would drop at the next start", async () => {

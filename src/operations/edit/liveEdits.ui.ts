@@ -1,8 +1,13 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../base/disposable.ts';
+import { pendingWork } from '../../base/pendingWork.ts';
 import { withoutIcons, withoutLinks } from '../../base/visible.ts';
 import { type CommandId, editLanguage, editScheme } from '../../host/contributions.ts';
 import { documentUri } from '../../host/documentUri.ts';
+import { showError } from '../../host/errors.ts';
+import { notify } from '../../host/notify.ts';
+import type { Stored } from '../../host/storedState.ts';
+import type { Fingerprints } from './fingerprints.ts';
 import type { EditedRef } from './protocol.ts';
 
 /** The document in which the user edits a live set or ConfigMap. */
@@ -10,22 +15,31 @@ export interface LiveEdit {
   readonly id: string;
   readonly set: EditedRef;
   readonly contextLabel: string;
-  /** The YAML before the user's changes. Only their text replaces it, so Undo can't revert other changes. */
-  readonly base: string;
+  /**
+   * The YAML before the user's changes. Only their text replaces it, so Undo can't revert other changes.
+   * An edit from before a reload of the window has only its fingerprints.
+   */
+  readonly base: string | Fingerprints;
   /** In ms since 1970. */
   readonly openedAt: number;
   /** The ID of the edit that has the user's text from before a reload. */
   readonly replaces?: string;
 }
 
+export interface StoredEdit extends Omit<LiveEdit, 'base' | 'replaces'> {
+  readonly base: Fingerprints;
+}
+
+export type StoredEdits = Readonly<Record<'unsavedEdits', readonly StoredEdit[]>>;
+
 /**
  * The file system of live edits. A file has the text that is applied, and the user's changes exist only in
  * its document. So VS Code marks them as unsaved, and asks before it discards them.
  *
- * A save by the user runs *Apply Changes*, and fails unless that succeeds. Ctrl+S is bound directly to that
- * command, so that a canceled plan isn't reported as a failed save.
+ * A save by the user runs *Apply Changes*, and leaves the document unsaved unless that succeeds.
  *
  * A set can contain passwords, so its text is kept only in memory, and only while an editor shows it.
+ * VS Code restores the unsaved text after a reload, and `unsavedEdits` has the rest of those edits.
  */
 export class LiveEdits implements vscode.FileSystemProvider, Disposable {
   readonly #edits = new Map<string, LiveEdit>();
@@ -35,10 +49,20 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
   readonly #savedByUser = new Set<string>();
   /** The IDs of the edits that {@link markSaved} is saving. */
   readonly #settled = new Set<string>();
+  readonly #state: Stored<StoredEdits>;
+  readonly #log: vscode.LogOutputChannel;
+  /** The edits of the latest write to `#state`, and its end. */
+  #saved: { readonly edits: readonly LiveEdit[]; readonly written: Promise<void> };
 
-  constructor() {
+  constructor(workspaceState: Stored<StoredEdits>, log: vscode.LogOutputChannel) {
+    this.#state = workspaceState;
+    this.#log = log;
+    this.#saved = { edits: workspaceState.get('unsavedEdits') ?? [], written: Promise.resolve() };
+    for (const edit of this.#saved.edits) this.#edits.set(edit.id, edit);
+    this.#saveState();
     // VS Code restores the editors of the previous window. Only unsaved ones still have their text.
-    void vscode.window.tabGroups.close(allTabs().filter((tab) => editIdsIn(tab).length > 0 && !tab.isDirty));
+    const hasEnded = (tab: vscode.Tab): boolean => editIdsIn(tab).some((id) => !this.#edits.has(id));
+    void vscode.window.tabGroups.close(allTabs().filter((tab) => hasEnded(tab) && !tab.isDirty));
     const subscriptions = [
       vscode.workspace.registerFileSystemProvider(editScheme, this, { isCaseSensitive: true }),
       vscode.workspace.onWillSaveTextDocument(({ document: { uri }, reason }) => {
@@ -48,6 +72,7 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
       }),
       vscode.window.tabGroups.onDidChangeTabs(({ closed }) => {
         for (const id of closed.flatMap(editIdsIn)) this.#forgetIfClosed(id);
+        this.#saveState();
       }),
       vscode.languages.registerCodeLensProvider(
         { scheme: editScheme },
@@ -72,6 +97,23 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
 
   put(edit: LiveEdit): void {
     this.#edits.set(edit.id, edit);
+    this.#saveState();
+  }
+
+  /** Stores the edits in unsaved tabs. A restored tab counts, because VS Code loads its text later. */
+  #saveState(): void {
+    const edits = [...this.#edits.values()].filter(({ id, base }) =>
+      allTabs().some((tab) => editIdsIn(tab).includes(id) && (tab.isDirty || typeof base !== 'string')),
+    );
+    const before = this.#saved;
+    if (edits.length === before.edits.length && edits.every((edit, i) => edit === before.edits[i])) return;
+    const written = before.written
+      .then(async () => {
+        const { storedEdit } = await import('./editBase.ts');
+        await this.#state.update('unsavedEdits', await Promise.all(edits.map(storedEdit)));
+      })
+      .catch((error: unknown) => void showError(error, this.#log));
+    this.#saved = { edits, written: pendingWork.track(written) };
   }
 
   /**
@@ -99,13 +141,13 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
 
   #lenses(document: vscode.TextDocument): vscode.CodeLens[] {
     const edit = this.get(document.uri);
-    if (!edit) return [];
-    const lens = (command: CommandId, title: string): vscode.CodeLens =>
+    const lens = (command: CommandId | '', title: string): vscode.CodeLens =>
       new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), {
         command,
         title: withoutIcons(title),
         arguments: [document.uri],
       });
+    if (!edit || (typeof edit.base !== 'string' && !document.isDirty)) return [lens('', endedText())];
     const reload = lens('kubesets.reloadEdit', vscode.l10n.t('Reload from Cluster'));
     if (document.getText() === edit.base) return [reload];
     return [lens('kubesets.applyEdit', vscode.l10n.t('Apply Changes to {0}…', edit.contextLabel)), reload];
@@ -123,7 +165,9 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
   }
 
   readFile(uri: vscode.Uri): Uint8Array {
-    return new TextEncoder().encode(this.#existing(uri).base);
+    const { base } = this.#existing(uri);
+    const lost = vscode.l10n.t("This text wasn't kept when the window was reloaded.");
+    return new TextEncoder().encode(typeof base === 'string' ? base : `# ${lost}\n`);
   }
 
   async writeFile(uri: vscode.Uri): Promise<void> {
@@ -132,7 +176,11 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
     if (this.#settled.has(id)) return;
     if (isByUser && (await vscode.commands.executeCommand('kubesets.applyEdit', uri))) return;
     const message = vscode.l10n.t("Your changes haven't been applied to {0}.", contextLabel);
-    throw vscode.FileSystemError.Unavailable(withoutLinks(message));
+    // The user can discard the edit while its plan is open.
+    if (!this.#edits.has(id)) return;
+    if (!isByUser || !(await keepUnsaved(uri)))
+      throw vscode.FileSystemError.Unavailable(withoutLinks(message));
+    void notify('information', message);
   }
 
   readonly watch = () => vscode.Disposable.from();
@@ -144,6 +192,21 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
   dispose(): void {
     this.#store.dispose();
   }
+}
+
+/**
+ * Changes a document while it is being saved, and restores its text. VS Code then leaves it unsaved and open,
+ * as after a failed save, but shows no error of its own. Returns false if the document can't be changed.
+ */
+async function keepUnsaved(uri: vscode.Uri): Promise<boolean> {
+  const [insertion, deletion] = [new vscode.WorkspaceEdit(), new vscode.WorkspaceEdit()];
+  insertion.replace(uri, new vscode.Range(0, 0, 0, 0), ' ');
+  deletion.replace(uri, new vscode.Range(0, 0, 0, 1), '');
+  return (await vscode.workspace.applyEdit(insertion)) && vscode.workspace.applyEdit(deletion);
+}
+
+function endedText(): string {
+  return vscode.l10n.t('This edit has ended. Run Edit Workload again.');
 }
 
 export function uriOf({ id, set, contextLabel }: LiveEdit): vscode.Uri {
@@ -177,7 +240,7 @@ function editIdsIn({ input }: vscode.Tab): readonly string[] {
   return uris.filter(({ scheme }) => scheme === editScheme).map(({ query }) => query);
 }
 
-/** VS Code also gets here if it saves an editor of the previous window. */
+/** VS Code also gets here if it saves an edit that has ended. */
 function unsupported(): never {
-  throw vscode.FileSystemError.Unavailable(vscode.l10n.t('Run Edit Workload again.'));
+  throw vscode.FileSystemError.Unavailable(endedText());
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempDisposable, readFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -181,10 +181,11 @@ test('reads another range from the pod that has replaced the one whose log was o
   }
 });
 
-test('names the source and the range in a saved log', async () => {
+test('names the source and the range in a saved log', async (t) => {
   await using opened = await openSet({ previous: true }, ['main']);
-  await using folder = await mkdtempDisposable(join(tmpdir(), 'kubesets-log-'));
-  const path = join(folder.path, 'saved.log');
+  const folder = await mkdtemp(join(tmpdir(), 'kubesets-log-'));
+  t.after(() => rm(folder, { recursive: true }));
+  const path = join(folder, 'saved.log');
   await opened.log.save(path);
   assert.equal(
     await readFile(path, 'utf8'),

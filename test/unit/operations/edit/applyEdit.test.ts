@@ -3,6 +3,10 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import { UserError } from '../../../../src/base/errors.ts';
+import { StoredState } from '../../../../src/host/storedState.ts';
+import { workspaceFormats } from '../../../../src/storedFormats.ts';
+import { FakeMemento } from '../../../support/fakeMemento.ts';
+import { until } from '../../waiting.ts';
 import {
   commands,
   fake,
@@ -27,25 +31,32 @@ Object.assign(languages, { registerCodeLensProvider: register });
 Object.assign(FileSystemError, { Unavailable: (message: string) => new FileSystemError(message) });
 
 /** Opens a live edit with unsaved text. Its user closes it as soon as Show Plan has opened the plan. */
-function openEditor({ text = `${base}spec: {replicas: 2}`, plan = () => planWith() } = {}) {
+function openEditor({
+  text = `${base}spec: {replicas: 2}`,
+  plan = () => planWith(),
+  memento = new FakeMemento(),
+  isDirty = true,
+} = {}) {
   const edit = { id: '1', set, contextLabel: 'c', base, openedAt: 0 };
+  const failedSaves: string[] = [];
   const uri = uriOf(edit);
   const [tabsChanged, willSave] = [new Emitter<object>(), new Emitter<object>()];
   let saving: Promise<void> | undefined;
-  /** Like VS Code, joins a save that is running, and stays dirty if the file system rejects the text. */
+  /** Like VS Code, joins a save that is running, and stays dirty if the text is rejected or changes meanwhile. */
   const save = (reason = TextDocumentSaveReason.Manual): Promise<void> => {
     if (saving) return saving;
     willSave.fire({ document, reason });
-    const onFailure = (error: Error) => assert.match(error.message, /haven't been applied to c/);
+    const onFailure = (error: Error) => void failedSaves.push(error.message);
+    const { version } = document;
     saving = liveEdits
       .writeFile(uri)
-      .then(() => void (document.isDirty = false), onFailure)
+      .then(() => void (document.isDirty = document.version !== version), onFailure)
       .finally(() => (saving = undefined));
     return saving;
   };
-  const document = { uri, isDirty: true, getText: () => text, positionAt: () => ({ line: 0 }), save };
+  const document = { uri, isDirty, version: 1, getText: () => text, positionAt: () => ({ line: 0 }), save };
   const group = { tabs: [] as object[] };
-  const close = () => tabsChanged.fire({ closed: group.tabs.splice(0) });
+  const close = (tabs = group.tabs) => tabsChanged.fire({ closed: group.tabs.splice(0, tabs.length) });
   Object.assign(window, {
     activeTextEditor: { document },
     tabGroups: { all: [group], close, onDidChangeTabs: tabsChanged.event },
@@ -55,16 +66,34 @@ function openEditor({ text = `${base}spec: {replicas: 2}`, plan = () => planWith
     openTextDocument: () => document,
     registerFileSystemProvider: register,
     onWillSaveTextDocument: willSave.event,
+    applyEdit: () => Promise.resolve(++document.version > 0),
   });
-  const liveEdits = new LiveEdits();
-  liveEdits.put(edit);
-  group.tabs.push({ input: Object.assign(new TabInputText(), { uri }), group: {}, isActive: true });
-  const { services, runs } = fakePlanner({ plan });
+  const tab = {
+    input: Object.assign(new TabInputText(), { uri }),
+    group: {},
+    isActive: true,
+    get isDirty() {
+      return document.isDirty;
+    },
+  };
+  const isRestored = memento.keys().length > 0;
+  if (isRestored) group.tabs.push(tab);
+  const liveEdits = new LiveEdits(new StoredState(memento, workspaceFormats, assert.fail), {} as never);
+  if (!isRestored) {
+    group.tabs.push(tab);
+    liveEdits.put(edit);
+  }
+  const live = {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'db', labels: { by: 'them' } },
+  };
+  const { services, runs } = fakePlanner({ plan, other: () => ({ live }) });
   const deps = {
     ...services,
     liveEdits,
     savedSets: { unfinished: [] },
-    differences: { show: () => undefined, showText: close },
+    differences: { show: () => undefined, showText: () => close() },
     runtimeErrors: () => [],
     showServerFindings: () => undefined,
   };
@@ -76,7 +105,16 @@ function openEditor({ text = `${base}spec: {replicas: 2}`, plan = () => planWith
     await setImmediate();
     return { isOpen: liveEdits.get(uri) !== undefined, isDirty: document.isDirty, errors, runs: runs.length };
   };
-  return { document, apply, save, state, file: () => new TextDecoder().decode(liveEdits.readFile(uri)) };
+  return {
+    document,
+    failedSaves,
+    runs,
+    close,
+    apply,
+    save,
+    state,
+    file: () => new TextDecoder().decode(liveEdits.readFile(uri)),
+  };
 }
 
 for (const start of ['save', 'apply'] as const) {
@@ -94,7 +132,7 @@ for (const start of ['save', 'apply'] as const) {
       const editor = openEditor(options);
       await editor[start]();
       assert.deepEqual(await editor.state(), { isOpen: true, isDirty: true, errors: [code], runs: 0 });
-      assert.equal(editor.file(), base);
+      assert.deepEqual([editor.file(), editor.failedSaves], [base, []]);
     }
   });
 
@@ -121,6 +159,46 @@ test('Auto Save neither shows the plan nor saves the edit', async () => {
   const afterDelay = 2;
   await editor.save(afterDelay);
   assert.deepEqual(await editor.state(), { isOpen: true, isDirty: true, errors: [], runs: 0 });
+  assert.deepEqual(editor.failedSaves, ["Your changes haven't been applied to c."]);
+});
+
+const storedIn = (memento: FakeMemento, count: number) =>
+  until(
+    `${count} edits are stored`,
+    () => memento.get<unknown[] | undefined>('unsavedEdits')?.length === count,
+  );
+
+test("an unsaved edit can be applied after two reloads, and has only the user's changes", async () => {
+  fake.reset('Apply');
+  const memento = new FakeMemento();
+  openEditor({ memento });
+  await storedIn(memento, 1);
+  assert.doesNotMatch(JSON.stringify(memento.values), /apps\/v1/);
+  // VS Code loads the text of a tab in the background later.
+  assert.equal((await openEditor({ memento, isDirty: false }).state()).isOpen, true);
+  const editor = openEditor({ memento });
+  await editor.apply();
+  assert.deepEqual(await editor.state(), { isOpen: false, isDirty: false, errors: [], runs: 1 });
+  const before = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'db' } };
+  assert.equal(
+    JSON.stringify(editor.runs[0]?.operation),
+    JSON.stringify({
+      type: 'edit',
+      set,
+      base: before,
+      edited: { ...before, spec: { replicas: 2 } },
+      problems: [],
+    }),
+  );
+  await storedIn(memento, 0);
+});
+
+test('a discarded edit is no longer stored', async () => {
+  const memento = new FakeMemento();
+  const editor = openEditor({ memento });
+  await storedIn(memento, 1);
+  editor.close();
+  await storedIn(memento, 0);
 });
 
 test('applies nothing if the text has changed since it was planned', async () => {

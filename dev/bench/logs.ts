@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ensureBinaries } from '../cluster/binaries.ts';
 import { startCluster, type Cluster } from '../cluster/cluster.ts';
-import { openWindow } from '../../test/e2e/window.ts';
+import { type JourneyWindow, openWindow } from '../../test/e2e/window.ts';
 import { loggingPods, openLog } from '../../test/support/logs.ts';
 import { TestWorker } from '../../test/support/worker.ts';
 import { percentile, round } from './statistics.ts';
@@ -24,6 +24,15 @@ const SINGLE = 20;
 const SECONDS = 10;
 /** The number of lines that each pod writes per second. */
 const RATE = 200;
+/** The busy logs that a window shows: the number of pods that write, and their total lines per second. */
+const BUSY = [
+  { pods: 1, rate: 90 },
+  { pods: PODS, rate: 90 },
+  { pods: PODS, rate: 1_000 },
+  { pods: PODS, rate: PODS * RATE },
+];
+/** A frame that takes this long (ms) has missed its turn at 60 Hz. */
+const LATE_FRAME = 25;
 const PEER = 'kubectl logs';
 
 interface Reader extends AsyncDisposable {
@@ -38,7 +47,8 @@ interface Reader extends AsyncDisposable {
 
 /**
  * Measures how fast the logs of 50 pods are read, and how soon new lines arrive when the pods write 10,000
- * lines per second. `kubectl logs --prefix` reads the same logs, but doesn't merge them by time.
+ * lines per second. `kubectl logs --prefix` reads the same logs, but doesn't merge them by time. Then
+ * measures busy logs in a real window.
  */
 export async function run(): Promise<BenchResult[]> {
   const cluster = await startCluster({ nodes: 4 });
@@ -112,15 +122,10 @@ export async function run(): Promise<BenchResult[]> {
           'ms',
           percentile(ours.many, share),
           percentile(peer.many, share),
-          `${PODS * RATE} lines per second; ours are merged by time and sent at most twice per second`,
+          `${PODS * RATE} lines per second; ours are merged by time and measured before the editor`,
         ),
       ),
-      {
-        name: 'logs: frame of the editor, p95',
-        unit: 'ms',
-        ours: round(percentile(await frames(cluster, () => write(pods)), 0.95)),
-        note: `in a window that shows the log, at ${PODS * RATE} lines per second; the browser draws a frame every 16.7 ms at most`,
-      },
+      ...(await inWindow(cluster, pods)),
     ];
   } finally {
     worker.dispose();
@@ -129,35 +134,106 @@ export async function run(): Promise<BenchResult[]> {
   }
 }
 
-/** Opens the log in a real window, and runs `during`. Returns the times between frames. */
-async function frames(cluster: Cluster, during: () => Promise<void>): Promise<readonly number[]> {
+type Pods = Awaited<ReturnType<typeof loggingPods>>;
+
+/** Measures in a real window how soon the lines of a busy log are in the editor, and how it draws them. */
+async function inWindow(cluster: Cluster, pods: Pods): Promise<BenchResult[]> {
   const window = await openWindow({ name: 'bench-logs', env: { KUBECONFIG: cluster.kubeconfig } });
   try {
     await window.openView('Kube Sets');
     await window.menu('web', 'Show Pod Logs');
     await window.page.locator('.tabs-container .tab.active', { hasText: 'web.pods.log' }).waitFor();
+    await pods.write(0, 'the window is open');
+    await eventually(
+      'the latest line',
+      async () => (await window.editorText()).includes('window is open'),
+      60_000,
+    );
     await sleep(5_000);
-    const times = window.page.evaluate<number[]>(`new Promise((resolve) => {
-      const times = [];
-      const end = performance.now() + ${SECONDS * 1_000};
-      let last = performance.now();
-      const next = (now) => {
-        times.push(now - last);
-        last = now;
-        if (now < end) requestAnimationFrame(next);
-        else resolve(times);
-      };
-      requestAnimationFrame(next);
-    })`);
-    await during();
+    const lateFrames = (name: string, times: readonly number[]): BenchResult => ({
+      name: `logs: late frames, ${name}`,
+      unit: '%',
+      ours: round((100 * times.filter((ms) => ms > LATE_FRAME).length) / times.length),
+      note: `of ${times.length} frames in ${SECONDS} s; p95 ${round(percentile(times, 0.95))} ms, longest ${round(Math.max(...times))} ms`,
+    });
+    const results = [lateFrames('no new lines', await frameTimes(window))];
+    for (const busy of BUSY) {
+      const name = `${busy.rate} lines/s of ${busy.pods} of ${PODS} pods`;
+      const [delays, times] = await Promise.all([
+        delaysInEditor(window),
+        frameTimes(window),
+        writeEvenly(pods, busy),
+      ]);
+      results.push(
+        {
+          name: `logs: a new line in the editor, p50, ${name}`,
+          unit: 'ms',
+          ours: round(percentile(delays, 0.5)),
+          note: `until VS Code has changed the document; p99 ${round(percentile(delays, 0.99))} ms of ${delays.length} lines`,
+        },
+        lateFrames(name, times),
+      );
+    }
     await window.screenshot('log');
-    return await times;
+    return results;
   } finally {
     await window.close();
   }
 }
 
-async function write(pods: Awaited<ReturnType<typeof loggingPods>>): Promise<void> {
+/** Returns the time from writing each new line until it is in the document, in ms. */
+function delaysInEditor({ bridge }: JourneyWindow): Promise<readonly number[]> {
+  return bridge.run(
+    async ({ workspace }, ms) => {
+      const delays: number[] = [];
+      let latest = Date.now();
+      const subscription = workspace.onDidChangeTextDocument(({ document }) => {
+        if (document.uri.scheme !== 'kubesets-log') return;
+        const [now, known] = [Date.now(), latest];
+        for (let line = document.lineCount - 2; line >= 0; line--) {
+          const at = Number(/ at (\d{13}) /.exec(document.lineAt(line).text)?.[1] ?? 0);
+          if (at <= known) break;
+          latest = Math.max(latest, at);
+          delays.push(now - at);
+        }
+      });
+      await new Promise((resolve) => setTimeout(resolve, ms));
+      subscription.dispose();
+      return delays;
+    },
+    (SECONDS + 2) * 1_000,
+  );
+}
+
+/** Returns the times between frames. */
+function frameTimes({ page }: JourneyWindow): Promise<readonly number[]> {
+  return page.evaluate<number[]>(`new Promise((resolve) => {
+    const times = [];
+    const end = performance.now() + ${SECONDS * 1_000};
+    let last = performance.now();
+    const next = (now) => {
+      times.push(now - last);
+      last = now;
+      if (now < end) requestAnimationFrame(next);
+      else resolve(times);
+    };
+    requestAnimationFrame(next);
+  })`);
+}
+
+/** Lets the pods write in turn, 90 times per second. */
+async function writeEvenly(pods: Pods, busy: (typeof BUSY)[number]): Promise<void> {
+  const turnsPerSecond = 90;
+  const started = performance.now();
+  for (let turn = 1, written = 0; turn <= SECONDS * turnsPerSecond; turn++) {
+    const length = Math.round((turn * busy.rate) / turnsPerSecond) - written;
+    written += length;
+    await pods.write(turn % busy.pods, ...Array.from({ length }, () => `at ${Date.now()} ${'.'.repeat(80)}`));
+    await sleep(Math.max(0, started + (turn * 1_000) / turnsPerSecond - performance.now()));
+  }
+}
+
+async function write(pods: Pods): Promise<void> {
   const started = performance.now();
   const rounds = SECONDS * 4;
   for (let i = 1; i <= rounds; i++) {

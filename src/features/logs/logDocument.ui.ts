@@ -4,7 +4,19 @@ import type { Clock } from '../../base/timers.ts';
 import { latestLines, type LogPart, SHOWN } from './logs.ts';
 
 /** The minimum time between updates, and how long to wait for VS Code to process one, in ms. */
-const UPDATE = { interval: 250, timeout: 2_000 };
+const UPDATE = { interval: 100, timeout: 2_000 };
+
+/**
+ * VS Code applies only the difference to a text of up to this many characters. It replaces a longer one as a
+ * whole, which takes several frames.
+ */
+const DIFFED_CHARACTERS = 100_000;
+
+/**
+ * A log is busy once it has grown for `after` ms without a pause of `gap` ms. Its text is then cut to `kept`
+ * whenever it gets too long for a cheap update. All lines return after `quiet` ms without a new one.
+ */
+const BUSY = { after: 500, gap: 300, quiet: 2_000, kept: { lines: 300, characters: 40_000 } };
 
 /** The maximum delay (ms) before VS Code reports the scrolling caused by dropped lines. */
 const SCROLL_DELAY_MS = 20;
@@ -30,7 +42,12 @@ export class LogDocument {
   /** The first line to show in each column after the text was replaced. */
   readonly #anchors = new Map<vscode.ViewColumn | undefined, number>();
   #lines: readonly string[] = [];
-  /** The number of lines that were dropped since the text was replaced. */
+  /** The number of first lines that the text leaves out while the log is busy. */
+  #hidden = 0;
+  /** When the log began to grow without a pause, and when it last did. */
+  #growth = { since: 0, at: -Infinity };
+  #quietTimer: Disposable | undefined;
+  /** The number of lines that were dropped or hidden since the text was replaced. */
   #dropped = 0;
   #isPartial = false;
   #caveat: string | undefined;
@@ -62,7 +79,10 @@ export class LogDocument {
       'Earlier lines omitted. Pause the log to see more, or save it to get all loaded lines. Select Log Time Range loads older ones.',
     );
     const head = this.#caveat === undefined ? omitted : `${this.#caveat} ${omitted}`;
-    const lines = this.#heading.concat(this.#isPartial ? [`[${head}]`] : [], this.#lines);
+    const lines = this.#heading.concat(
+      this.#isPartial || this.#hidden > 0 ? [`[${head}]`] : [],
+      this.#lines.slice(this.#hidden),
+    );
     this.#given = { isProcessed: false, isCurrent: true, dropped: this.#dropped, lines };
     return lines.map((line) => `${line}\n`).join('');
   }
@@ -78,11 +98,40 @@ export class LogDocument {
     const lines = starts ? added : this.#lines.concat(added);
     const kept = latestLines(lines, SHOWN);
     const from = lines.length - kept.length;
-    this.#dropped += from + (starts ? this.#lines.length : 0);
+    const removed = from + (starts ? this.#lines.length : 0);
+    this.#dropped += Math.max(0, removed - this.#hidden);
+    this.#hidden = Math.max(0, this.#hidden - removed);
     this.#isPartial = starts === 'later' || from > 0 || (this.#isPartial && !starts);
     this.#lines = kept;
+    this.#noteGrowth();
     this.#given.isCurrent = false;
     this.#schedule();
+  }
+
+  #noteGrowth(): void {
+    const now = this.#clock.now();
+    this.#growth = { since: now - this.#growth.at < BUSY.gap ? this.#growth.since : now, at: now };
+    this.#quietTimer?.dispose();
+    this.#quietTimer = this.#clock.after(BUSY.quiet, () => {
+      if (this.#hidden === 0) return;
+      this.#hide(0);
+      this.#given.isCurrent = false;
+      this.#schedule();
+    });
+  }
+
+  /** Cuts only a text that is already too long, because VS Code is slow to find so large a difference. */
+  #cutIfBusy(): void {
+    const { since, at } = this.#growth;
+    if (at - since < BUSY.after || this.#clock.now() - at >= BUSY.gap) return;
+    const characters = this.#given.lines.reduce((sum, line) => sum + line.length + 1, 0);
+    if (characters > DIFFED_CHARACTERS)
+      this.#hide(this.#lines.length - latestLines(this.#lines, BUSY.kept).length);
+  }
+
+  #hide(count: number): void {
+    this.#dropped += count - this.#hidden;
+    this.#hidden = count;
   }
 
   /** Replaces all lines now. Editors that don't follow the log keep their first visible line. */
@@ -97,6 +146,7 @@ export class LogDocument {
     }
     this.#shown.dropped = -1;
     this.#lines = lines;
+    this.#hidden = 0;
     this.#dropped = 0;
     this.#isPartial = isPartial;
     // VS Code ignores the update if it is still opening the document. `processed` then repeats it.
@@ -173,7 +223,9 @@ export class LogDocument {
     this.#timer ??= this.#clock.after(wait, () => {
       this.#timer = undefined;
       // Dropping lines would move the text while a user reads it.
-      const isFollowed = this.#views.size === 0 || [...this.#views.values()].some((view) => view.isFollowing);
+      const views = [...this.#views.values()];
+      const isFollowed = views.length === 0 || views.some((view) => view.isFollowing);
+      if (views.every((view) => view.isFollowing)) this.#cutIfBusy();
       if (isFollowed || this.#given.dropped === this.#dropped) this.#update();
     });
   }

@@ -6,6 +6,8 @@ import type { LogLine } from './logLines.ts';
 const ROOM = 256 << 10;
 /** After a source sends lines, the other sources wait this long (ms) for it to send more. */
 const MORE_LINES_WAIT_MS = 250;
+/** A source whose last line is at most `age` ms old has no backlog, so the others wait only `wait` ms. */
+const LIVE = { age: 1_000, wait: 20 };
 /** Other sources wait this long (ms) for the first line of a new source. */
 const FIRST_LINE_WAIT_MS = 2_000;
 /** The maximum time (ms) to hold back a line, because a source may be slow or have a wrong clock. */
@@ -97,8 +99,10 @@ export class LogMerge implements Disposable {
       source.lines.push(isLater ? line : { ...line, at: source.latest });
       source.size += line.raw.length;
     }
-    source.awaitedUntil = this.#clock.now() + MORE_LINES_WAIT_MS;
-    this.#awaitFullSources(source.awaitedUntil);
+    const now = this.#clock.now();
+    const isLive = Math.abs(this.#clock.date() - source.latest) <= LIVE.age;
+    source.awaitedUntil = now + (isLive ? LIVE.wait : MORE_LINES_WAIT_MS);
+    this.#awaitFullSources(now + MORE_LINES_WAIT_MS);
     source.isBehind &&= source.latest < this.#latest;
     const isFull = source.size >= ROOM;
     this.#schedule(isFull ? 0 : INTERVAL);

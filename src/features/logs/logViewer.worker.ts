@@ -15,8 +15,8 @@ import {
 import { CONTINUED, type LogLine, parseLine } from './logLines.ts';
 import { latestLines, type LogPart, type LogView, SHOWN } from './logs.ts';
 
-/** The interval (ms) between updates of the editor. */
-const INTERVAL = 500;
+/** The minimum time (ms) between parts. The editor sets its own pace: see logDocument.ui.ts. */
+const INTERVAL = 40;
 /** The maximum size of one update. Nobody can read more, and it would slow down the editor. */
 const PART = { lines: 1_000, characters: 1 << 20 };
 const PAUSED = { lines: 50_000, characters: 8 << 20 };

@@ -203,7 +203,7 @@ function parseTime(text: string, base: number, days = 0): number {
 /** The maximum size of the text in the editor. The character limit matters only for very long lines. */
 export const SHOWN = { lines: 5_000, characters: 2 << 20 };
 
-export function latestLines(lines: string[], limit: typeof SHOWN): string[] {
+export function latestLines(lines: readonly string[], limit: typeof SHOWN): readonly string[] {
   const first = Math.max(0, lines.length - limit.lines);
   let from = lines.length;
   for (let size = 0; from > first; from--) {

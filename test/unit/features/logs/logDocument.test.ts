@@ -94,6 +94,45 @@ test('shows new lines immediately, unless the text has just changed', async () =
   assert.equal(shown.text, 'first\nsecond\nthird\n');
 });
 
+/** Adds 10 lines of 100 characters every 100 ms. */
+async function keepBusy(
+  { log }: ReturnType<typeof open>,
+  seconds: number,
+  afterEach = () => {},
+): Promise<void> {
+  for (let i = 0; i < seconds * 10; i++) {
+    log.add({ text: `${String(clock.now()).padEnd(99, '.')}\n`.repeat(10) });
+    await pass(100);
+    afterEach();
+  }
+}
+
+test('keeps the text of a busy log short, mostly appends to it, and shows all lines once it is quiet', async () => {
+  const opened = open();
+  const { log, shown } = opened;
+  log.add({ text: numbered(0, 5_000), starts: 'first', isNewView: true });
+  await keepBusy(opened, 10);
+  let [before, cuts] = [shown.text, 0];
+  await keepBusy(opened, 10, () => {
+    assert.ok(shown.text.length < 102_000 && shown.text.startsWith(OMITTED));
+    assert.equal(opened.firstLine(), shown.text.split('\n').at(-21));
+    assert.ok(shown.text.includes(`\n${clock.now() - 100}.`), 'the latest line is shown within 100 ms');
+    if (!shown.text.startsWith(before)) cuts++;
+    before = shown.text;
+  });
+  assert.ok(cuts <= 2, `${cuts} of 100 updates replace the text`);
+  await pass(3_000);
+  assert.equal(shown.text.split('\n').length, 5_002);
+});
+
+test("doesn't shorten a busy log that the user is reading", async () => {
+  const opened = open();
+  opened.log.add({ text: numbered(0, 100), starts: 'first', isNewView: true });
+  await opened.scrollTo(10);
+  await keepBusy(opened, 20);
+  assert.deepEqual([opened.firstLine(), opened.shown.text.split('\n').length], ['line 10', 2_101]);
+});
+
 test('keeps the scroll position when the text is replaced', async () => {
   const { log, shown, firstLine, scrollTo } = open(['[Pod a]', '[Pod b]']);
   log.add({ text: numbered(500, 600), starts: 'later', isNewView: true });

@@ -8,6 +8,8 @@ import { rounds } from '../../../support/seed.ts';
 
 function merge(deliver: () => Promise<void> = () => Promise.resolve()) {
   const clock = new FakeClock();
+  // Small timestamps are those of a backlog.
+  clock.advance(1e9);
   const lines: LogLine[] = [];
   const merged = new LogMerge(clock, (added) => {
     lines.push(...added);
@@ -15,6 +17,7 @@ function merge(deliver: () => Promise<void> = () => Promise.resolve()) {
   });
   const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
   return {
+    clock,
     merged,
     texts: () => lines.map(({ raw }) => raw),
     pass: async (ms: number): Promise<void> => {
@@ -48,6 +51,15 @@ test("doesn't wait long for quiet logs", async () => {
   void write(a, [2, 'a2']);
   await pass(100);
   assert.deepEqual(texts(), ['b1', 'a2']);
+});
+
+test("doesn't hold back a new line for a log that has just sent its latest one", async () => {
+  const { clock, merged, texts, pass } = merge();
+  const [a, b] = [merged.add(), merged.add()];
+  void write(b, [clock.date() - 5, 'b']);
+  void write(a, [clock.date(), 'a']);
+  await pass(50);
+  assert.deepEqual(texts(), ['b', 'a']);
 });
 
 test('keeps each line without a timestamp after the previous line', async () => {

@@ -122,7 +122,6 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
    */
   async markSaved(edit: LiveEdit, document: vscode.TextDocument): Promise<void> {
     this.put({ ...edit, base: document.getText() });
-    if (!document.isDirty) return;
     this.#settled.add(edit.id);
     try {
       await document.save();
@@ -147,7 +146,7 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
         title: withoutIcons(title),
         arguments: [document.uri],
       });
-    if (!edit || (typeof edit.base !== 'string' && !document.isDirty)) return [lens('', endedText())];
+    if (!edit || document.getText() === lostText()) return [lens('', endedText())];
     const reload = lens('kubesets.reloadEdit', vscode.l10n.t('Reload from Cluster'));
     if (document.getText() === edit.base) return [reload];
     return [lens('kubesets.applyEdit', vscode.l10n.t('Apply Changes to {0}…', edit.contextLabel)), reload];
@@ -166,8 +165,7 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
 
   readFile(uri: vscode.Uri): Uint8Array {
     const { base } = this.#existing(uri);
-    const lost = vscode.l10n.t("This text wasn't kept when the window was reloaded.");
-    return new TextEncoder().encode(typeof base === 'string' ? base : `# ${lost}\n`);
+    return new TextEncoder().encode(typeof base === 'string' ? base : lostText());
   }
 
   async writeFile(uri: vscode.Uri): Promise<void> {
@@ -197,12 +195,18 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
 /**
  * Changes a document while it is being saved, and restores its text. VS Code then leaves it unsaved and open,
  * as after a failed save, but shows no error of its own. Returns false if the document can't be changed.
+ * Afterward, only `Tab.isDirty` is right: `TextDocument.isDirty` is false until the next change.
  */
 async function keepUnsaved(uri: vscode.Uri): Promise<boolean> {
   const [insertion, deletion] = [new vscode.WorkspaceEdit(), new vscode.WorkspaceEdit()];
   insertion.replace(uri, new vscode.Range(0, 0, 0, 0), ' ');
   deletion.replace(uri, new vscode.Range(0, 0, 0, 1), '');
   return (await vscode.workspace.applyEdit(insertion)) && vscode.workspace.applyEdit(deletion);
+}
+
+/** Stands for the text of an edit from before a reload, unless VS Code has restored it. */
+function lostText(): string {
+  return `# ${vscode.l10n.t("This text wasn't kept when the window was reloaded.")}\n`;
 }
 
 function endedText(): string {

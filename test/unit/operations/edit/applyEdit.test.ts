@@ -50,7 +50,11 @@ function openEditor({
     const { version } = document;
     saving = liveEdits
       .writeFile(uri)
-      .then(() => void (document.isDirty = document.version !== version), onFailure)
+      .then(() => {
+        tab.isDirty = document.version !== version;
+        // The extension host takes each save for the end of the changes.
+        document.isDirty = false;
+      }, onFailure)
       .finally(() => (saving = undefined));
     return saving;
   };
@@ -72,9 +76,7 @@ function openEditor({
     input: Object.assign(new TabInputText(), { uri }),
     group: {},
     isActive: true,
-    get isDirty() {
-      return document.isDirty;
-    },
+    isDirty,
   };
   const isRestored = memento.keys().length > 0;
   if (isRestored) group.tabs.push(tab);
@@ -103,7 +105,7 @@ function openEditor({
   Object.assign(commands, { executeCommand: apply });
   const state = async () => {
     await setImmediate();
-    return { isOpen: liveEdits.get(uri) !== undefined, isDirty: document.isDirty, errors, runs: runs.length };
+    return { isOpen: liveEdits.get(uri) !== undefined, isDirty: tab.isDirty, errors, runs: runs.length };
   };
   return {
     document,
@@ -160,6 +162,16 @@ test('Auto Save neither shows the plan nor saves the edit', async () => {
   await editor.save(afterDelay);
   assert.deepEqual(await editor.state(), { isOpen: true, isDirty: true, errors: [], runs: 0 });
   assert.deepEqual(editor.failedSaves, ["Your changes haven't been applied to c."]);
+});
+
+test('an edit that is applied after a canceled save is saved and closed', async () => {
+  fake.reset();
+  const editor = openEditor();
+  await editor.save();
+  assert.deepEqual(fake.texts('information'), ["Your changes haven't been applied to c."]);
+  fake.reset('Apply');
+  await editor.apply();
+  assert.partialDeepStrictEqual(await editor.state(), { isOpen: false, isDirty: false, runs: 1 });
 });
 
 const storedIn = (memento: FakeMemento, count: number) =>

@@ -250,9 +250,13 @@ class LogFollower {
     } finally {
       if (follow && clock.now() - started >= STABLE_AFTER_MS) this.#backoff.reset();
     }
+    await this.#noteRead(run, follow);
+  }
+
+  async #noteRead(run: ContainerRun, wasFollowed: boolean): Promise<void> {
     if (!run.running) await this.#checkEnd(run.endedBy);
     this.#run.isComplete = !run.running;
-    this.#progress = run.running && !follow ? 'behind' : 'current';
+    this.#progress = run.running && !wasFollowed ? 'behind' : 'current';
   }
 
   /** Reads a run that the kubelet has left from its previous log. It may have left further runs, too. */
@@ -354,9 +358,8 @@ class LogFollower {
       if (isFirst && !(await this.#startAt(first, gap, firstOfLog))) return false;
       isFirst = false;
       if (isLive) this.#progress = 'current';
-      if (!(await this.#deliver(lines))) break;
+      if (!(await this.#deliver(lines, response.isInLine))) break;
     }
-    if (!isFirst && this.#run.end) this.#run.end.isInLine = response.endsInLine;
     if (response.error !== undefined) await this.#reportError(response.error, isFirst && wasBehind);
     // A log that has become empty was rotated.
     else if (isFirst && isResumed) return this.#crossGap(gap);
@@ -383,14 +386,14 @@ class LogFollower {
   }
 
   /** Delivers the lines that are new and in the range. Returns false if no later ones are in it. */
-  async #deliver(lines: readonly string[]): Promise<boolean> {
+  async #deliver(lines: readonly string[], isInLine: boolean): Promise<boolean> {
     const added = this.#lines.take(lines);
     if (added.length === 0) return true;
     this.#notice = '';
     this.#backoff.reset();
     const { until = Infinity } = this.#options.range ?? {};
     await this.#options.onLines(until === Infinity ? added : added.filter(({ at }) => at <= until));
-    (this.#run.end ??= new LogEnd()).add(added, this.#options.clock.now());
+    (this.#run.end ??= new LogEnd()).add(added, isInLine, this.#options.clock.now());
     // Read one minute further: if the clock was set back, later lines can have earlier timestamps.
     return (added[0]?.at ?? 0) <= until + 60_000;
   }

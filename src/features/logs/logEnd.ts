@@ -18,7 +18,8 @@ export class LogEnd {
   /** Whether the last line had no line break. */
   isInLine = false;
 
-  add(lines: readonly LogLine[], now: number): void {
+  add(lines: readonly LogLine[], isInLine: boolean, now: number): void {
+    this.isInLine = isInLine;
     let burstAt: number | undefined;
     for (const { at, raw } of lines) {
       // The rest of a long line has no timestamp.

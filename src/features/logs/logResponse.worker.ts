@@ -17,8 +17,8 @@ export class LogResponse {
   readonly #chunks: AsyncIterable<Uint8Array>;
   /** The kubelet's error, once all lines have been read. */
   error: string | undefined;
-  /** Whether the last line has no line break, once all lines have been read. */
-  endsInLine = false;
+  /** Whether the latest batch ends without a line break. Only the last one can. */
+  isInLine = false;
 
   constructor(chunks: AsyncIterable<Uint8Array>) {
     this.#chunks = chunks;
@@ -33,8 +33,8 @@ export class LogResponse {
     const errorAt = rest.startsWith(CONTINUED) || parseLine(rest).time !== '' ? rest.search(NOT_FOUND) : 0;
     const last = errorAt < 0 ? rest : rest.slice(0, errorAt);
     if (last !== rest) this.error = rest.slice(errorAt);
-    this.endsInLine = last !== '';
-    if (this.endsInLine) yield [last];
+    this.isInLine = last !== '';
+    if (this.isInLine) yield [last];
   }
 }
 

@@ -42,7 +42,7 @@ function openEditor({
   const uri = uriOf(edit);
   const [tabsChanged, willSave] = [new Emitter<object>(), new Emitter<object>()];
   let saving: Promise<void> | undefined;
-  /** Like VS Code, joins a save that is running, and stays dirty if the text is rejected or changes meanwhile. */
+  /** Like VS Code, joins a running save, and stays dirty if the text is rejected or changes meanwhile. */
   const save = (reason = TextDocumentSaveReason.Manual): Promise<void> => {
     if (saving) return saving;
     willSave.fire({ document, reason });

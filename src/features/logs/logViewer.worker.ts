@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
 import { formatJsonLine } from '../../base/jsonLine.ts';
-import { type Clock, Throttle } from '../../base/timers.ts';
+import type { Clock } from '../../base/timers.ts';
 import { cutLine } from '../../kube/api/lines.ts';
 import type { LogFile } from './logFile.worker.ts';
 import {
@@ -15,8 +15,11 @@ import {
 import { CONTINUED, type LogLine, parseLine } from './logLines.ts';
 import { latestLines, type LogPart, type LogView, SHOWN } from './logs.ts';
 
-/** The minimum time (ms) between parts. The editor sets its own pace: see logDocument.ui.ts. */
-const INTERVAL = 40;
+/**
+ * The pause (ms) after a part. It grows with the part, so that a flood of lines leaves time to read the logs.
+ * The editor adds its own pause: see logDocument.ui.ts.
+ */
+const PAUSE = { least: 40, perLine: 0.5, most: 500 };
 /** The maximum size of one update. Nobody can read more, and it would slow down the editor. */
 const PART = { lines: 1_000, characters: 1 << 20 };
 const PAUSED = { lines: 50_000, characters: 8 << 20 };
@@ -52,14 +55,16 @@ interface Shown {
 /** Stores the lines of a log, and sends the editor the latest lines that match the user's filter. */
 export class LogViewer implements Disposable {
   readonly #deps: Deps;
-  readonly #soon: Throttle;
   /** The current view. Undefined after `dispose`. */
   #shown: Shown | undefined;
   #sending = Promise.resolve();
+  /** Set until the part that it starts has been sent. */
+  #timer: Disposable | undefined;
+  #pauseEndsAt = 0;
+  #hasUnsent = false;
 
   constructor(deps: Deps, view: LogView) {
     this.#deps = deps;
-    this.#soon = new Throttle(deps.clock, INTERVAL, () => void this.flush());
     this.#shown = { view, filter: compileFilter(view.filter, deps.clock) };
   }
 
@@ -70,7 +75,7 @@ export class LogViewer implements Disposable {
     } catch (error) {
       throw cannotStore(error as Error);
     }
-    this.#soon.request();
+    this.#sendSoon();
   }
 
   /** Applies a view to stored and future lines. @throws UserError for an invalid filter */
@@ -107,13 +112,27 @@ export class LogViewer implements Disposable {
   }
 
   dispose(): void {
-    this.#soon.dispose();
+    this.#timer?.dispose();
     this.#shown?.filter?.dispose();
     this.#shown = undefined;
     this.#deps.file.dispose();
   }
 
+  #sendSoon(): void {
+    const { clock } = this.#deps;
+    this.#hasUnsent = true;
+    if (this.#timer || !this.#shown) return;
+    const sendUnlessPaused = async (): Promise<void> => {
+      // Another part may have begun a pause in the meantime.
+      if (clock.now() >= this.#pauseEndsAt) await this.flush();
+      this.#timer = undefined;
+      if (this.#hasUnsent) this.#sendSoon();
+    };
+    this.#timer = clock.after(Math.max(0, this.#pauseEndsAt - clock.now()), () => void sendUnlessPaused());
+  }
+
   async #send(): Promise<void> {
+    this.#hasUnsent = false;
     const shown = this.#shown;
     if (!shown || shown.isStopped) return;
     const { paused } = shown.view;
@@ -128,6 +147,8 @@ export class LogViewer implements Disposable {
       part = { text: `[${error.message} ${error.remedy}]\n`, ...(isNewView ? { starts: 'first' } : {}) };
       shown.isStopped = true;
     }
+    const pause = shown.isBehind ? PAUSE.most : (part.text.split('\n').length - 1) * PAUSE.perLine;
+    this.#pauseEndsAt = this.#deps.clock.now() + Math.min(PAUSE.most, Math.max(PAUSE.least, pause));
     // Another view may have been requested in the meantime.
     if (shown !== this.#shown || (part.text === '' && !isNewView)) return;
     const head = part.starts ? filterNotice(shown.view) : '';
@@ -143,7 +164,7 @@ export class LogViewer implements Disposable {
     const wasBehind = shown.isBehind;
     const { text, starts } = await this.#find(shown, shown.sent ?? 0, PART);
     shown.isBehind = starts === 'later';
-    if (shown.isBehind) this.#soon.request();
+    if (shown.isBehind) this.#sendSoon();
     else if (wasBehind) return this.#find(shown, 0, SHOWN);
     return shown.isBehind ? { text, starts: 'later' } : { text };
   }

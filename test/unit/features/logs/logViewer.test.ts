@@ -152,6 +152,22 @@ test('shows the latest lines of a burst first, and the earlier lines afterwards'
   assert.deepEqual(log.parts.at(-1), { text: 'end\n', isNewView: false });
 });
 
+test('sends new lines soon, but pauses longer after many of them', async () => {
+  using log = await viewer(false);
+  await log.write('begin');
+  for (const [count, pause] of [
+    [10, 40],
+    [400, 200],
+    [1_000, 500],
+  ] as const) {
+    await log.write(...Array<string>(count).fill('line'));
+    const sentAt = log.clock.now();
+    await log.viewer.write([noticeLine(`after ${count}`)]);
+    await log.clock.advanceUntil('the next part', () => log.text().endsWith(`[after ${count}]\n`), 1);
+    assert.equal(log.clock.now() - sentAt, pause);
+  }
+});
+
 test('breaks very long lines in the editor, but not in the saved log', async () => {
   using log = await viewer(false);
   const json = JSON.stringify({ stack: 'x'.repeat(25_000), level: 'error' });

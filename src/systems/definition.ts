@@ -17,6 +17,8 @@ export interface SystemDefinition {
   readonly images: readonly [ImageDefinition, ...ImageDefinition[]];
   readonly bitnami?: BitnamiImage;
   readonly login?: Login;
+  /** True if the variables of `login` list several users and their passwords, separated by commas. */
+  readonly hasLoginLists?: true;
   /** True if the passwords of `login` are read only at the first start, and then kept with the data. */
   readonly keepsFirstPassword?: true;
   readonly data?: DataDefinition;

@@ -102,6 +102,24 @@ journey(
       assert.deepEqual(await namedBy('Sets', rows, 'Restart', sets), rows);
     });
     await window.milestone('sets');
+    // A command also gets the right rows in the middle of their updates.
+    let isChanging = true;
+    const changing = (async () => {
+      for (; isChanging; await sleep(200)) await changeSets();
+    })();
+    await sleep(1_000);
+    await run('Sets', ['delta'], 'Restart');
+    await window.confirmSelection();
+    const { message, detail } = await window.dialog('Cancel').finally(() => (isChanging = false));
+    await changing;
+    assert.deepEqual(
+      sets.filter((name) => `${message} ${detail}`.includes(name)),
+      ['beta', 'delta', 'epsilon'],
+    );
+    await untilReady(cluster, namespace, 'beta');
+    await sleep(500);
+    await window.idle();
+    assert.deepEqual(await highlighted('Sets'), ['beta', 'delta', 'epsilon']);
     await run('Sets', ['delta'], 'Roll Back');
     await window.toast('Roll Back works on one row, but 3 are selected.');
     await window.command('notifications.clearAll');

@@ -286,6 +286,7 @@ export function testCauses(cluster: Cluster, folder: string, timeout: number): v
     const { admin, restarted } = await (seen ??= playAll(cluster, cases, timeout));
     const staying = cases.filter((one) => staysAfterRestart(one, admin));
     t.diagnostic(`${staying.length} of ${cases.length} cases`);
+    assert.notEqual(staying.length, 0);
     const hidden = staying.flatMap((one) => {
       const { admin: own } = answersAbout(one, { admin: restarted, viewer: [] });
       return own.some((status) => isExpected(one, status))

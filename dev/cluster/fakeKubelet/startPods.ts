@@ -21,14 +21,18 @@ export function startPods(api: Api): Promise<never> {
 
   const startWhenConfigured = async (pod: Pod): Promise<void> => {
     let reported: string | undefined;
-    while (waiting.has(pod.metadata.uid)) {
+    const tryToStart = async (): Promise<void> => {
       const obstacle = await findObstacle(pod.metadata.namespace, pod.spec, keyReader(api, pod));
       if (!obstacle) {
         const metadata = { uid: pod.metadata.uid, annotations: { [configuredAnnotation]: 'true' } };
-        return void (await api.mergePatch(podPath(pod.metadata), { metadata }));
+        await api.mergePatch(podPath(pod.metadata), { metadata });
+        return void waiting.delete(pod.metadata.uid);
       }
       if (obstacle.message !== reported) await report(api, pod, obstacle);
       reported = obstacle.message;
+    };
+    while (waiting.has(pod.metadata.uid)) {
+      await tryToStart().catch(logError);
       await sleep(INTERVAL);
     }
   };
@@ -41,9 +45,7 @@ export function startPods(api: Api): Promise<never> {
     else if (annotations?.[configuredAnnotation]) startDebugContainers(api, pod).catch(logError);
     else if (!waiting.has(uid)) {
       waiting.add(uid);
-      void startWhenConfigured(pod)
-        .catch(logError)
-        .finally(() => waiting.delete(uid));
+      void startWhenConfigured(pod);
     }
   });
 }

@@ -23,7 +23,10 @@ export async function readPassword(
   if (!found) {
     throw new UserError({
       code: 'invalid',
-      message: l10n.t("Kube Sets doesn't know where the program of {0} gets its password.", set.name),
+      message: l10n.t(
+        "Can't find the password of {0}: its image isn't a known system with a login.",
+        set.name,
+      ),
       remedy: l10n.t('Show Details lists its Secrets.'),
     });
   }
@@ -34,7 +37,13 @@ export async function readPassword(
   // A variable that couldn't be read may name another user, or override the password.
   if (variables.unread.size > 0) throw unreadError(variables, readSecrets);
   if (!password) throw absentError(variables, set);
-  return { password, username, sources: variables.sourcesOf(password) };
+  const first = (list: string): string =>
+    found.server.facts.hasLoginLists ? list.replace(/[,;].*/s, '') : list;
+  return {
+    password: first(password),
+    username: username && first(username),
+    sources: variables.sourcesOf(password),
+  };
 }
 
 function unreadError({ unread }: Variables, readSecrets: boolean): UserError {

@@ -215,7 +215,7 @@ export const dataRiskTypes = {
     headline: () => l10n.t('A password is empty.'),
     message: ({ name, key }) =>
       l10n.t(
-        'Key "{1}" of Secret {0} is empty, so anyone may be able to log in. To generate a value, remove the key, and apply again.',
+        'Key "{1}" of Secret {0} is empty, so anyone may be able to log in. To generate a value, remove the key, apply again, and restart the pods.',
         name,
         key,
       ),

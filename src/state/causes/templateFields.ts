@@ -19,6 +19,9 @@ export function fieldsOfCause(code: CauseCode): RegExp | undefined {
   if (/affinity|topology|unschedulable|several-obstacles/.test(code))
     return anyOf(PLACEMENT, /^metadata\.labels/);
   if (code in scheduling || code in placement) return PLACEMENT;
+  // Another node can have another platform, the image itself, or room for it.
+  if (['image-platform', 'image-not-on-node', 'node-disk-full'].includes(code))
+    return anyOf(IMAGES, PLACEMENT);
   if (code in images) return IMAGES;
   return ['object-missing', 'key-missing', 'item-missing'].includes(code) ? REFERENCES : undefined;
 }

@@ -93,6 +93,7 @@ export const kafka: SystemDefinition = {
     unsupportedNames: [zooKeeperMode],
   },
   login: { username: ['KAFKA_CLIENT_USERS'], password: ['KAFKA_CLIENT_PASSWORDS'] },
+  hasLoginLists: true,
   // A broker takes each directory for a partition (strimzi/strimzi-kafka-operator#1307).
   data: { failsOnLostAndFound: ({ env }) => env.get('KAFKA_PROCESS_ROLES') !== 'controller' },
   members: {

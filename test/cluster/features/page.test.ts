@@ -5,6 +5,7 @@ import { after, test, type TestContext } from 'node:test';
 import { startCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { isSettled, nodeObject, type LiveNode } from '../../../dev/cluster/nodes.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually, untilPasses } from '../../../dev/lib/waiting.ts';
 import type { Page } from '../../../src/features/page/page.ts';
 import { lineCauses } from '../../../src/features/page/lineCauses.ts';
@@ -62,6 +63,24 @@ async function world(t: TestContext, manifest: object, rules?: string) {
 }
 
 const names = ({ members }: Page): readonly string[] => members.map(({ name }) => name);
+
+test('lists the Secrets of a set without permission to read them, and says why there is no usage', async (t) => {
+  const envFrom = ['login', 'tls'].map((name) => ({ secretRef: { name } }));
+  const db = workload('StatefulSet', 'db', {
+    podSpec: { containers: [{ name: 'main', image: 'db:1', envFrom }] },
+  });
+  const factsOf = ({ facts }: Page) =>
+    facts.map(({ label, lines }) => `${label}: ${lines.join()}`).join('\n');
+  const admin = await world(t, db);
+  await new TestPage(admin.worker, admin.set, {}).until((page) =>
+    assert.match(factsOf(page), /^CPU and memory: Unknown: the cluster has no Metrics API/m),
+  );
+  const reader = await world(t, db, 'statefulsets,daemonsets,pods');
+  await new TestPage(reader.worker, reader.set, {}).until((page) => {
+    assert.match(factsOf(page), /^Secrets: login, tls$/m);
+    assert.match(factsOf(page), /^CPU and memory: Unknown: .*permission/m);
+  });
+});
 
 test('follows a StatefulSet through a rollout, a deletion and its re-creation', async (t) => {
   const db = statefulSet('db', 2, { image: 'db:1' });

@@ -66,7 +66,7 @@ test('a corrected update is blocked at once by the pod that it left', async (t) 
   );
   await apply('db:3');
   await untilSet(/^Rollout blocked by db-1/);
-  await page.until(({ problem }) => assert.match(problem?.remedy ?? '', /^Use Unblock Rollout/));
+  await page.until(({ problem }) => assert.match(problem?.remedy ?? '', /use Unblock Rollout/));
 });
 
 test("a pod that returns after a scale-down wasn't re-created", async (t) => {

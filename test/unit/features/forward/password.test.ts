@@ -4,7 +4,7 @@ import { fromStatus } from '../../../../src/kube/http/serverErrors.ts';
 import { readPassword } from '../../../../src/features/forward/password.worker.ts';
 
 const secrets: Record<string, Record<string, string>> = {
-  db: { password: 'p@ss w', root: 'r00t', file: 'from-file\n', empty: '' },
+  db: { password: 'p@ss w', root: 'r00t', file: 'from-file\n', empty: '', list: 'one,two' },
   all: { MYSQL_USER: 'shop', MYSQL_PASSWORD: 'of-shop', MYSQL_ROOT_PASSWORD: 'of-root' },
 };
 
@@ -72,6 +72,13 @@ for (const [title, [podSpec, expected]] of Object.entries({
     ]),
     ['mq', 'p@ss w', 'Secret db'],
   ],
+  "Kafka's first user": [
+    running('bitnami/kafka:3', [
+      { name: 'KAFKA_CLIENT_USERS', value: 'a,b' },
+      fromSecret('KAFKA_CLIENT_PASSWORDS', 'list'),
+    ]),
+    ['a', 'one', 'Secret db'],
+  ],
   'a server behind a script with its image': [
     {
       containers: [
@@ -87,7 +94,7 @@ for (const [title, [podSpec, expected]] of Object.entries({
 test('says why there is no password', async () => {
   const postgres = (key: string, secret: string) =>
     running('postgres:17', [fromSecret('POSTGRES_PASSWORD', key, secret)]);
-  await assert.rejects(passwordOf(running('app:1', [])), /doesn't know where/);
+  await assert.rejects(passwordOf(running('app:1', [])), /isn't a known system/);
   await assert.rejects(passwordOf(running('redis:8', [])), /No password was found/);
   await assert.rejects(passwordOf(postgres('empty', 'db')), /No password was found/);
   await assert.rejects(passwordOf(postgres('password', 'gone')), /Secret gone doesn't exist/);

@@ -36,7 +36,7 @@ const rowFacts = [
   {},
   { canRollBack: true },
   { followsChange: true },
-  { awaitsDeletion: true },
+  { mayBeCorrected: true, updatesOnDelete: true },
   { freedPercent: 5 },
   { fixedClass: 'a' },
 ] as const;

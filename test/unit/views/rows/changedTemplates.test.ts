@@ -30,6 +30,7 @@ const pods = {
   'insufficient-resources': unschedulable('0/1 nodes are available: 1 Insufficient cpu.'),
   'object-missing': waiting('CreateContainerConfigError', 'secret "db-pass" not found'),
   'image-not-found': waiting('ErrImagePull', 'pull "web:2": not found'),
+  'image-platform': waiting('ErrImagePull', 'no match for platform in manifest'),
   'start-failed': waiting('CreateContainerError', 'something new'),
 };
 
@@ -60,6 +61,7 @@ for (const [code, fields, isAboutCause] of [
   ['image-not-found', ['containers[main].resources.limits.cpu'], false],
   ['image-not-found', ['containers[main].image web:2 → web:3'], true],
   ['image-not-found', ['imagePullSecrets[registry]'], true],
+  ['image-platform', ['nodeSelector.kubernetes.io/arch'], true],
   ['start-failed', [], false],
   ['start-failed', ['metadata.annotations.checksum'], true],
   ['insufficient-resources', 'unread', false],
@@ -121,5 +123,5 @@ test('says that a missing Secret exists now, unless another one is missing or th
   assert.equal(summaryWith([secret('a')]), 'Secret "a" not found');
   assert.equal(summaryWith([secret('a', 5)]), 'Secret "a" exists now');
   assert.equal(summaryWith([secret('a', 5), secret('b')]), 'Secret "b" not found');
-  assert.equal(summaryWith([secret('a', 600)]), 'Secret "a" not found');
+  assert.equal(summaryWith([secret('a', 600)]), 'Containers not created for 10m');
 });

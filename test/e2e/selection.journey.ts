@@ -146,6 +146,8 @@ journey(
       assert.equal(labels.length, sets.length);
       return labels;
     });
+    await untilPasses(async () => assert.deepEqual(await highlighted('Forwards'), forwards.slice(-1)));
+    await window.idle();
     const replacePod = () =>
       cluster.must(['delete', 'pods', '-l', 'app=beta', '-n', namespace, '--wait=false']);
     await selectInTurn('Forwards', forwards, replacePod, async (rows) => {
@@ -165,7 +167,10 @@ journey(
     );
     await window.fold('Forwards');
 
+    // A menu has only the commands that all selected rows offer.
+    await cluster.must(['uncordon', 'cordoned-1']);
     await window.unfold('Nodes');
+    await window.until('cordoned-1', /^no sets/, 60_000, 'Nodes');
     const nodes = await untilPasses(async () => {
       const labels = await window.labels('Nodes');
       assert.equal(labels.length, 5);

@@ -131,8 +131,8 @@ test('opens the namespaces and overlays that format 2 stores for each context', 
   assert.deepEqual(logged, []);
 });
 
-test('rebuilds the base of an unsaved edit of format 3', async () => {
-  const stored = fixture('workspaceState', 'format-3') as StoredEdits;
+test('rebuilds the base of an unsaved edit of format 4', async () => {
+  const stored = fixture('workspaceState', 'format-4') as StoredEdits;
   const { get, logged } = open(stored);
   assert.deepEqual([get('unsavedEdits'), logged], [stored.unsavedEdits, []]);
   const { id, base } = stored.unsavedEdits[0] ?? assert.fail();

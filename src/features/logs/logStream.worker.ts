@@ -113,7 +113,8 @@ export class LogStream implements Disposable {
 
   /** A file can be renamed, so its first lines name the source and the range. */
   async *#savedParts(): AsyncGenerator<string> {
-    for (const line of headingOf(this.#request.of)) yield `${line}\n`;
+    // Raw JSON is saved for other tools, which can't parse a heading.
+    if (!this.#viewer.isRaw) for (const line of headingOf(this.#request.of)) yield `${line}\n`;
     for (const text of rangeTexts(this.#request.range)) yield `[${text}]\n`;
     yield* this.#viewer.all();
   }

@@ -111,6 +111,10 @@ export class LogViewer implements Disposable {
     return this.#sending;
   }
 
+  get isRaw(): boolean {
+    return this.#shown?.view.raw === true;
+  }
+
   dispose(): void {
     this.#timer?.dispose();
     this.#shown?.filter?.dispose();

@@ -22,7 +22,7 @@ export interface LiveEdit {
   readonly base: string | Fingerprints;
   /** In ms since 1970. */
   readonly openedAt: number;
-  /** The ID of the edit that has the user's text from before a reload. */
+  /** The ID of the edit that has the user's text from before *Reload from Cluster*. */
   readonly replaces?: string;
 }
 

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { untilPasses } from '../../../dev/lib/waiting.ts';
+import { toErrorData, withRemedy } from '../../../src/base/errors.ts';
 import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { applying } from '../operations/clientSupport.ts';
@@ -58,8 +59,10 @@ export async function commonRejections(here: Scenario): Promise<ReadonlyMap<stri
   const texts = new Map<string, string>();
   for (const [situation, versions] of Object.entries(situations(here))) {
     for (const existing of versions.slice(0, -1)) await cluster.create(namespace, existing);
-    const plan = await planOf(worker, applying(namespace, ...versions.slice(-1).map(written)));
-    const message = findRefusal(plan)?.message ?? assert.fail(`Accepted: ${situation}`);
+    const message = await planOf(worker, applying(namespace, ...versions.slice(-1).map(written))).then(
+      (plan) => findRefusal(plan)?.message ?? assert.fail(`Accepted: ${situation}`),
+      (error: unknown) => withRemedy(toErrorData(error)),
+    );
     // Newer servers report a Job's template one level deeper.
     texts.set(situation, message.replace('spec.template.spec: field', 'spec.template: field'));
   }

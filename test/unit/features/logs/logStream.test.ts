@@ -191,6 +191,9 @@ test('names the source and the range in a saved log', async (t) => {
     await readFile(path, 'utf8'),
     '[DaemonSet agent · container main · namespace shop · context c]\n[Only lines from before the last restart]\n',
   );
+  await opened.log.show({ filter: '', timestamps: false, paused: false, raw: true });
+  await opened.log.save(path);
+  assert.doesNotMatch(await readFile(path, 'utf8'), /DaemonSet/);
 });
 
 test('names the namespace in each line if the pods are in several', async () => {

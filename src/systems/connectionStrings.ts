@@ -1,4 +1,4 @@
-import { type Fields, firstValue } from './container.ts';
+import { type Fields, fieldsOf, firstValue, itemsOf } from './container.ts';
 import type { Credentials, ReadLogin, UrlFormat } from './definition.ts';
 import { classifyContainers } from './roles.ts';
 import { detectServer, type Server } from './server.ts';
@@ -10,14 +10,18 @@ export interface ConnectionString {
   readonly isAddress: boolean;
 }
 
-/** Returns whether a container, given as JSON, has an image whose variables for passwords we know. */
+/** Returns whether a container, given as JSON, runs a known system and may give it a password. */
 export function hasLogin(container: unknown): boolean {
-  return detectServer(container)?.facts.login !== undefined;
+  const server = detectServer(container);
+  if (!server?.facts.login) return false;
+  const isSet = (name: string): boolean => server.env.has(name) || server.env.has(`${name}_FILE`);
+  const hasImports = itemsOf(fieldsOf(container)['envFrom']).length > 0;
+  return hasImports || credentialVariableNames(server).some(isSet) || Boolean(credentialsOf(server).password);
 }
 
 /** Returns the container of a pod spec that clients log in to. A server precedes scripts with its image. */
 export function findLoginServer(podSpec: unknown): { container: Fields; server: Server } | undefined {
-  const known = classifyContainers(podSpec).filter(({ container }) => hasLogin(container));
+  const known = classifyContainers(podSpec).filter(({ container }) => detectServer(container)?.facts.login);
   const { container } = known.find(({ role }) => role === 'server') ?? known[0] ?? {};
   const server = container && detectServer(container);
   return server && { container, server };

@@ -101,7 +101,13 @@ else
     await shows(deleted);
     await window.palette('Toggle Log Timestamps');
     await untilPasses(async () => assert.match(await window.editorText(), /^talk-0\/main \S+Z last words$/m));
-    for (const command of ['Toggle Log Timestamps', 'Toggle Raw JSON in Log', 'Pause Log', 'Resume Log']) {
+    for (const command of [
+      'Toggle Log Timestamps',
+      'Toggle Raw JSON in Log',
+      'Toggle Raw JSON in Log',
+      'Pause Log',
+      'Resume Log',
+    ]) {
       await window.palette(command);
       await window.idle();
       await shows(deleted);

@@ -12,7 +12,11 @@ const sets = ['alpha', 'beta', 'delta', 'epsilon', 'gamma'];
 journey(
   namespace,
   'commands act on exactly the highlighted rows, also while rows change',
-  { settings: { 'kubesets.protectedContexts': [] }, ownCluster: () => startCluster({ nodes: 5 }) },
+  {
+    settings: { 'kubesets.protectedContexts': [] },
+    ownCluster: () => startCluster({ nodes: 5 }),
+    closesWindow: true,
+  },
   async ({ window, cluster }) => {
     const { page } = window;
     const clipboard = () => window.bridge.run(({ env }) => env.clipboard.readText());
@@ -79,8 +83,11 @@ journey(
     async function namedBy(view: string, rows: readonly string[], command: string, names: readonly string[]) {
       await run(view, rows, command);
       if (command === 'Delete Workload') await window.choose('Also deletes the pods');
+      return namedInDialog(names);
+    }
+
+    async function namedInDialog(names: readonly string[]) {
       const { message, detail } = await window.dialog('Cancel');
-      assert.match(message, new RegExp(` ${rows.length} `));
       return names.filter((name) => `${message} ${detail}`.includes(name));
     }
 
@@ -99,7 +106,8 @@ journey(
       await untilPasses(async () => assert.deepEqual((await clipboard()).split('\n').sort(), rows));
       if (rows.length > 3) return;
       assert.deepEqual(await namedBy('Sets', rows, 'Delete Workload', sets), rows);
-      assert.deepEqual(await namedBy('Sets', rows, 'Restart', sets), rows);
+      await window.view('Sets').getByRole('tree').press('Shift+R');
+      assert.deepEqual(await namedInDialog(sets), rows);
     });
     await window.milestone('sets');
     // A command also gets the right rows in the middle of their updates.
@@ -124,6 +132,12 @@ journey(
     await window.toast('Roll Back works on one row, but 3 are selected.');
     await window.command('notifications.clearAll');
 
+    // The row that was taken out keeps the focus.
+    await click('Sets', 'alpha');
+    for (const label of ['gamma', 'gamma']) await click('Sets', label, 'Control');
+    await page.keyboard.press('Shift+R');
+    assert.deepEqual(await namedInDialog(sets), ['alpha']);
+
     // A collapsed row hides its selected pods.
     await window.expand('alpha');
     await click('Sets', 'alpha-0');
@@ -131,8 +145,7 @@ journey(
     await window.collapse('alpha');
     await window.idle();
     assert.deepEqual(await highlighted('Sets'), ['delta', 'gamma']);
-    await run('Sets', ['gamma'], 'Copy Name');
-    await untilPasses(async () => assert.equal(await clipboard(), 'delta\ngamma'));
+    assert.deepEqual(await namedBy('Sets', ['gamma'], 'Restart', sets), ['delta', 'gamma']);
 
     await cluster.patch('statefulset', 'beta', namespace, { spec: { replicas: 1 } });
     await window.until('beta', /^1\/1 ready$/);

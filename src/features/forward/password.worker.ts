@@ -27,7 +27,7 @@ export async function readPassword(
         "Can't find the password of {0}: its image isn't a known system with a login.",
         set.name,
       ),
-      remedy: l10n.t('Show Details lists its Secrets.'),
+      remedy: l10n.t('If it uses Secrets, Show Details lists them.'),
     });
   }
   const readSecrets = sessions.settings.readSecrets !== false;
@@ -59,7 +59,7 @@ function absentError({ missing: [secret] }: Variables, { name }: SetRef): UserEr
       ? {
           code: 'not-found',
           message: l10n.t('No password was found in the variables of {0}.', name),
-          remedy: l10n.t('If a script or a file sets one, Show Details lists the Secrets to look in.'),
+          remedy: l10n.t('The server may need none, or get it from a script or a file.'),
         }
       : { code: 'not-found', message: l10n.t("Nothing was copied: Secret {0} doesn't exist.", secret) },
   );

@@ -14,7 +14,7 @@ const PYTHON_START = /^Traceback \(most recent call last\):/;
 
 /** `java.io.IOException: disk full` or `thread 'main' panicked at`. Its message can have several lines. */
 const EXCEPTION = anyOf(
-  /^[a-zA-Z]\w*\.[\w.$]*(?:Exception|Error|Throwable)(?::|$)/,
+  /^[a-zA-Z]\w*\.[\w.$]*(?:Exception|Error|Throwable)(?:\$\w+)?(?::|$)/,
   /^Exception in thread "/,
   /^thread '[^']*' (?:\(\d+\) )?panicked at /,
 );
@@ -73,7 +73,8 @@ function nextPosition({ indent, position }: Entry, head: string): Entry['positio
   if (isPython && indentOf(head) > 0) return position;
   const inTrace = tracePosition(head);
   if (inTrace) return isPython && inTrace.type === 'message' ? { type: 'text' } : inTrace;
-  if (ENTRY.test(head)) return undefined;
+  // The indented details of a message can quote a time.
+  if (ENTRY.test(head) && !(position.type === 'message' && isDeeper)) return undefined;
   if (position.type === 'message' && position.linesLeft > 0)
     return { type: 'message', linesLeft: position.linesLeft - 1 };
   return isDeeper || isPython ? { type: 'text' } : undefined;

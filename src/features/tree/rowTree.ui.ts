@@ -424,7 +424,10 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     node.isToggled = true;
     this.#forgetOrder(node);
     this.#collapse(node);
-    if (this.#losesHighlights([node])) pendingWork.track(restoreHighlights()).catch(this.#onFailure);
+    if (!this.#losesHighlights([node])) return;
+    pendingWork.track(restoreHighlights()).catch(this.#onFailure);
+    // This deselects the hidden rows, which would still limit the menu of the others.
+    this.#requestUpdate(undefined);
   }
 
   #collapse({ row: { key } }: RowNode): void {

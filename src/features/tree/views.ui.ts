@@ -40,6 +40,8 @@ export class Views extends DisposableStore {
   #connection: ConnectionState | undefined;
   #notice: string | undefined;
   #onlyProblems = false;
+  /** The row that the last Ctrl+click has deselected. It keeps the focus. */
+  #takenOut: TreeNode | undefined;
   #countdownTimer: NodeJS.Timeout | undefined;
   #noticeTimer: NodeJS.Timeout | undefined;
   #connectingTimer: NodeJS.Timeout | undefined;
@@ -122,23 +124,40 @@ export class Views extends DisposableStore {
   }
 
   /**
-   * Returns the selected rows. If the focused row is outside the selection, returns only that row. Extensions
-   * can't read the focus, so this method finds the focused row by toggling its selection.
+   * Returns the selected rows, or else the row to which the user has moved the focus. Extensions can't read
+   * the focus, so this method finds the focused row by toggling its selection.
    */
   async chosenRows(name: ViewName): Promise<readonly RowNode[]> {
     const { tree, view } = this.#trees[name];
+    const isShownRow = (node: TreeNode): node is RowNode => 'row' in node && !tree.hides(node);
     return tree.whileCurrent(async () => {
       const selection = view.selection;
-      await vscode.commands.executeCommand('list.toggleSelection');
-      const toggledSelection = view.selection;
-      const addedNode = toggledSelection.find((node) => !selection.includes(node));
-      if (addedNode) {
-        await view.reveal(addedNode, { select: true, focus: true });
-        return 'row' in addedNode ? [addedNode] : [];
-      }
-      const wasDeselected = toggledSelection.length < selection.length;
-      if (wasDeselected) await vscode.commands.executeCommand('list.toggleSelection');
-      return selection.filter((node): node is RowNode => 'row' in node && !tree.hides(node));
+      const focused = selection.filter(isShownRow).length > 1 ? undefined : await this.#focusedNode([view]);
+      if (!focused || selection.includes(focused)) return selection.filter(isShownRow);
+      await view.reveal(focused, { select: true, focus: true });
+      return [focused].filter(isShownRow);
+    });
+  }
+
+  /** Returns the focused row, unless the user has just taken it out of the selection. Changes nothing. */
+  async #focusedNode(views: readonly vscode.TreeView<TreeNode>[]): Promise<TreeNode | undefined> {
+    const readSelection = () => views.flatMap(({ selection }) => selection);
+    const [before, takenOut] = [readSelection(), this.#takenOut];
+    await vscode.commands.executeCommand('list.toggleSelection');
+    const after = readSelection();
+    await vscode.commands.executeCommand('list.toggleSelection');
+    this.#takenOut = takenOut;
+    const focused = [...before, ...after].find((node) => before.includes(node) !== after.includes(node));
+    return focused === takenOut ? undefined : focused;
+  }
+
+  #followSelection(view: vscode.TreeView<TreeNode>): vscode.Disposable {
+    let previous = view.selection;
+    return view.onDidChangeSelection(({ selection }) => {
+      const hasLostOne = selection.length > 0 && selection.length === previous.length - 1;
+      const isRest = hasLostOne && selection.every((node) => previous.includes(node));
+      this.#takenOut = isRest ? previous.find((node) => !selection.includes(node)) : undefined;
+      previous = selection;
     });
   }
 
@@ -151,14 +170,8 @@ export class Views extends DisposableStore {
   async highlightedRow(): Promise<Row | undefined> {
     const views = Object.values(this.#trees).flatMap(({ view }) => (view.visible ? [view] : []));
     if (views.length === 0) return undefined;
-    const readSelection = () => views.flatMap(({ selection }) => selection);
     return this.#trees.sets.tree.unlessStuck(async () => {
-      const before = readSelection();
-      await vscode.commands.executeCommand('list.toggleSelection');
-      const after = readSelection();
-      await vscode.commands.executeCommand('list.toggleSelection');
-      const isToggled = (node: TreeNode): boolean => before.includes(node) !== after.includes(node);
-      const node = [...before, ...after].find(isToggled) ?? before[0];
+      const node = (await this.#focusedNode(views)) ?? views.flatMap(({ selection }) => selection)[0];
       return node && 'row' in node ? node.row : undefined;
     });
   }
@@ -231,6 +244,7 @@ export class Views extends DisposableStore {
     );
     const view = tree.createView(viewIds[name]);
     this.add(onDidLeave(view, () => tree.sortAgain()));
+    this.add(this.#followSelection(view));
     this.add(tree.onDidLoadRoot(() => this.#update()));
     this.add(view.onDidChangeVisibility(() => this.#update()));
     this.add(view.onDidChangeVisibility((event) => this.#reportVisibility(name, event.visible)));

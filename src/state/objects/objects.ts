@@ -99,7 +99,7 @@ export interface StatefulSet extends SetBase {
   readonly whenDeleted: string;
   /** Set if its pods run a system that is known to stop without a majority of them. */
   readonly needsMajority?: true;
-  /** Set if a container has the image of a system whose variables for passwords we know. */
+  /** Set if a container runs a known system, and may give it a password. */
   readonly hasLogin?: true;
   readonly status: {
     readonly observedGeneration: number;

@@ -63,8 +63,9 @@ function mayBeCorrected(set: SetObject, pod: Pod, { unready }: SetRow, view: Sto
   if (!history) return false;
   const changes = changesSince(history, pod.revision);
   if (!changes) return history.generation === set.generation;
-  const fields = unready?.reason && fieldsOfCause(matchReason(unready.reason).cause);
-  return changes.some((field) => fields?.test(field) ?? true);
+  const match = unready?.reason && matchReason(unready.reason);
+  const isRelevant = match && fieldsOfCause(match.cause, match.values);
+  return isRelevant ? changes.some(isRelevant) : changes.length > 0;
 }
 
 function changeFacts(

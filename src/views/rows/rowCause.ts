@@ -62,7 +62,7 @@ function setCause(row: SetRow): Cause | undefined {
   }
   if (isOutsideTemplate(cause)) return cause;
   // A new pod can still help a running program, for example by reading its configuration again.
-  if (rollout?.code === 'rollout-blocked' && !fieldsOfCause(cause.code))
+  if (rollout?.code === 'rollout-blocked' && !fieldsOfCause(cause.code, cause.values))
     return withFact(cause, l10n.t('The rollout waits for this pod. Unblock Rollout would replace it.'));
   return withLastChange(cause, row);
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromStatus } from '../../../../src/kube/http/serverErrors.ts';
 import { readPassword } from '../../../../src/features/forward/password.worker.ts';
+import { hasLogin } from '../../../../src/systems/connectionStrings.ts';
 
 const secrets: Record<string, Record<string, string>> = {
   db: { password: 'p@ss w', root: 'r00t', file: 'from-file\n', empty: '', list: 'one,two' },
@@ -90,6 +91,19 @@ for (const [title, [podSpec, expected]] of Object.entries({
   ],
 } as const))
   test(`finds the password of ${title}`, async () => assert.deepEqual(await passwordOf(podSpec), expected));
+
+test('a row offers the command only if its template may have a password', () => {
+  for (const [container, expected] of [
+    [{ image: 'zookeeper:3.9' }, false],
+    [{ image: 'app:1', env: [fromSecret('POSTGRES_PASSWORD')] }, false],
+    [{ image: 'postgres:17', env: [fromSecret('POSTGRES_PASSWORD')] }, true],
+    [{ image: 'postgres:17', env: [{ name: 'POSTGRES_PASSWORD_FILE', value: '/s' }] }, true],
+    [{ image: 'postgres:17', envFrom: [{ secretRef: { name: 'db' } }] }, true],
+    [{ image: 'redis:8', env: [fromSecret('AUTH')], args: ['--requirepass', '$(AUTH)'] }, true],
+    [{ image: 'redis:8', args: ['--requirepass', 'plain'] }, true],
+  ] as const)
+    assert.equal(hasLogin(container), expected, JSON.stringify(container));
+});
 
 test('says why there is no password', async () => {
   const postgres = (key: string, secret: string) =>

@@ -29,6 +29,8 @@ const python = [
 const traces = {
   Java: java,
   'Java, with a message of several lines': ['a.b.SqlException: failed', 'SELECT 1', 'FROM t', '\tat a.B.c'],
+  'Java, with a nested class': ['feign.FeignException$NotFound: 404', '\tat a.B.c'],
+  'Java, with a time in its message': ['a.SqlException: x', '  Detail: (t)=(12:00:00) exists.', '\tat a.B.c'],
   Python: python,
   'Python, with a chain': [
     ...python,

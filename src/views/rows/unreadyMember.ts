@@ -41,9 +41,7 @@ export function unready<P extends MemberStatus>(
   if (!first) return {};
   const { state, reasons, pod } = first;
   const reason = reasons.find(({ type }) => type !== 'startingUp') ?? reasons[0];
-  const unexplained = rest.filter(
-    (member) => member.state !== 'terminating' && !isNodeFailure(member) && needsEvidence(member),
-  );
+  const unexplained = rest.filter((member) => !isNodeFailure(member) && needsEvidence(member));
   const others = unexplained.flatMap((member) => member.pod?.meta.uid ?? []);
   // Until a pod is investigated, the same problem looks like another one.
   const uninvestigated = unexplained.filter(

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { PodEvidence } from '../../../../src/state/objects/podEvidence.ts';
 import { changedFields } from '../../../../src/state/objects/templateChange.ts';
 import type { Store } from '../../../../src/state/store/store.ts';
+import { findSuspects } from '../../../../src/views/polls/investigations.worker.ts';
 import { explainSet } from '../../../../src/views/rows/explanations.ts';
 import { setRow } from '../../../../src/views/rows/setRows.ts';
 import { present } from '../../../../src/views/text/present.ts';
@@ -83,6 +84,24 @@ test('with OnDelete, advises to delete the pod only if the template may correct 
     explain(pods['image-not-found'], fields, { updateStrategy: { type: 'OnDelete' } }).causes[0]?.command;
   assert.equal(commandAfter(), undefined);
   assert.equal(commandAfter('containers[main].image web:2 → web:3'), 'deletePod');
+});
+
+test('a pod whose shutdown hangs is still investigated while a restart deletes another one', () => {
+  const set = statefulSet({ spec: { replicas: 1, podManagementPolicy: 'Parallel' } });
+  const deleted = (name: string, minutes: number) => {
+    const running = pod(name, set);
+    const meta = { ...running.meta, deleting: NOW - minutes * 60_000 };
+    return { ...running, meta, deletion: { graceEnd: NOW + 3_600_000, finalizers: [] } };
+  };
+  const [restarted, hanging] = [deleted('web-0', 0), deleted('web-1', 6)];
+  const row = setRow(
+    set,
+    rowSources({ statefulsets: [set], pods: [restarted, hanging], nodes: [node('n1')] }),
+  );
+  assert.deepEqual(
+    findSuspects(row).map(({ uid }) => uid),
+    [hanging.meta.uid],
+  );
 });
 
 test('an item that has only a name is a changed field', () => {

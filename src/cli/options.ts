@@ -77,7 +77,8 @@ Options of status and plan:
   --format <text|json>          output format (default: text)
 
 Exit codes: 0 success, 2 failed to run or nothing could be checked, 1 a manifest has errors,
-            a workload has a problem, or the plan loses data or is refused
+            a workload has a problem, or the plan may lose data, is refused, or is a drain that
+            can't finish, costs a quorum, or ends a pod for good
 `;
 
 /** A mistake on the command line; the message is for the user. */

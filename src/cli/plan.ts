@@ -2,6 +2,7 @@ import { hasCode } from '../base/errors.ts';
 import { namedOperation } from '../operations/namedOperation.ts';
 import type { Operation } from '../operations/operation.ts';
 import { makePlan } from '../operations/planners.worker.ts';
+import { isDangerous } from '../plans/dialog/dialogText.ts';
 import { findRefusal, hasRisk, mayLoseData, planText } from '../plans/dialog/planText.ts';
 import { types } from '../plans/model/item.ts';
 import type { Plan } from '../plans/plan.ts';
@@ -18,8 +19,7 @@ const kinds = [
 ] as const;
 
 /**
- * Prints the plan of an operation without running it. Returns whether it may lose data, is refused,
- * or is a drain that can't finish.
+ * Prints the plan of an operation without running it. Returns {@link shouldStop}.
  * @throws UsageError for invalid arguments, or UserError if the cluster or the object can't be read
  */
 export async function printPlan(options: Options): Promise<boolean> {
@@ -37,10 +37,22 @@ export async function printPlan(options: Options): Promise<boolean> {
     process.stdout.write(
       options.format === 'json' ? `${JSON.stringify(toJson(plan))}\n` : planText(plan) || 'No changes.\n',
     );
-    return mayLoseData(plan) || findRefusal(plan) !== undefined || hasRisk(plan, 'drain-blocked');
+    return shouldStop(plan);
   } finally {
     client.dispose();
   }
+}
+
+/**
+ * Returns whether a plan may lose data or is refused, or is a drain that can't finish, costs a quorum, or ends
+ * a pod for good.
+ */
+export function shouldStop(plan: Plan): boolean {
+  if (mayLoseData(plan) || findRefusal(plan)) return true;
+  const stopsQuorum = plan.risks.some((risk) => risk.code === 'no-ready-pod' && risk.isQuorum);
+  return (
+    plan.drain !== undefined && (stopsQuorum || hasRisk(plan, 'drain-blocked', 'majority', 'drain-force'))
+  );
 }
 
 function parseOperation({ paths, replicas, format }: Options): (namespace: string) => Operation {
@@ -56,9 +68,11 @@ function parseOperation({ paths, replicas, format }: Options): (namespace: strin
   return namedOperation({ verb, kind: type.kind, name, replicas });
 }
 
-function toJson({ effects, risks }: Plan): object {
+function toJson(plan: Plan): object {
+  const { effects, risks } = plan;
   return {
-    losesData: mayLoseData({ risks }),
+    losesData: mayLoseData(plan),
+    dangerous: isDangerous(plan),
     effects: effects.map(
       ({ action, kind, namespace = '', name, losesData, revision, node, isDelayed, obstacle }) => ({
         action,

@@ -12,14 +12,14 @@ import {
   describePlace,
   dialogText,
   dialogTitle,
-  findHeadline,
+  isDangerous,
   fittingLines,
   isRoutine,
   withSelection,
 } from '../plans/dialog/dialogText.ts';
 import type { Known } from '../plans/dialog/effectsText.ts';
 import { gravestAction } from '../plans/dialog/extrasText.ts';
-import { findRefusal, losesData, planText } from '../plans/dialog/planText.ts';
+import { findRefusal, deletesData, planText } from '../plans/dialog/planText.ts';
 import { sentences } from '../plans/dialog/riskType.ts';
 import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
 import { objectLabel } from '../plans/model/changeText.ts';
@@ -278,9 +278,10 @@ async function askForConfirmation(deps: ConfirmDeps, proposal: Proposal): Promis
   const lines = dialogText(plan, { news, note: detailText(proposal), known: question.known?.(plan) });
   const detail = withSelection(lines, question.selection ?? []);
   const showPlan = vscode.l10n.t('Show Plan');
-  // Enter chooses the first button. It confirms only what kubectl would do, and nothing dangerous.
-  const isPlain = plan.extras.length === 0 && findHeadline(plan) === undefined;
-  const actions = isPlain ? [...actionLabels(proposal), showPlan] : [showPlan, ...actionLabels(proposal)];
+  // Enter chooses the first button.
+  const actions = isDangerous(plan)
+    ? [showPlan, ...actionLabels(proposal)]
+    : [...actionLabels(proposal), showPlan];
   for (;;) {
     const answer = await showDialog({ message, detail, actions, isRoutine: isRoutine(plan) });
     if (answer === undefined) throw cancelled();
@@ -323,7 +324,7 @@ async function wantsBack(message: string): Promise<boolean> {
 function actionLabels({ question, plan }: Proposal): readonly string[] {
   const { action } = question;
   if (action === undefined) return [];
-  if (losesData(plan)) return [question.losingAction ?? vscode.l10n.t('Delete Data')];
+  if (deletesData(plan)) return [question.losingAction ?? vscode.l10n.t('Delete Data')];
   const label = typeof action === 'string' ? action : action(plan);
   return [gravestAction(plan.extras, label)];
 }

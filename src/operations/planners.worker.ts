@@ -12,7 +12,6 @@ import { planBrowse } from './browse/planBrowse.worker.ts';
 import { planDebug } from './debug/planDebug.worker.ts';
 import { planDelete } from './delete/planDelete.worker.ts';
 import { planEdit } from './edit/planEdit.worker.ts';
-import { findExtras } from './extras.ts';
 import { planCordon } from './nodes/planCordon.worker.ts';
 import { planDrain } from './nodes/planDrain.worker.ts';
 import type { Operation, OperationOf } from './operation.ts';
@@ -70,7 +69,7 @@ export async function makePlan(
   { isPreview, confirmed }: { readonly isPreview?: boolean; readonly confirmed?: Confirmed } = {},
 ): Promise<RunnablePlan> {
   const planner = planners[operation.type] as Planner<Operation['type']>;
-  const plan = await withDataReads(
+  return withDataReads(
     new Snapshot(client, signal, readSecrets),
     async (snapshot) => {
       const wholeDraft = await planner(snapshot, operation);
@@ -79,7 +78,6 @@ export async function makePlan(
     },
     (result, read) => needsRead(operation, result, read),
   );
-  return { ...plan, extras: findExtras(operation, plan.steps) };
 }
 
 const VOLUME_OPERATIONS: readonly Operation['type'][] = [
@@ -94,7 +92,7 @@ const VOLUME_OPERATIONS: readonly Operation['type'][] = [
 /** Returns whether a plan deletes claims or promises to keep data, and that may rest on a failed read. */
 function needsRead(
   operation: Operation,
-  { steps, risks, skipped = [] }: Omit<RunnablePlan, 'extras'>,
+  { steps, risks, skipped = [] }: RunnablePlan,
   { resource }: Unchecked,
 ): boolean {
   if (operation.retainVolumes) return true;

@@ -192,6 +192,7 @@ function unavoidableKeys(healed: Forecast): ReadonlySet<string> {
   // An empty patch lets the controller of a set run.
   const steps = healed.rollouts.map(({ set }): Step => ({
     type: 'patch',
+    extra: false,
     object: stepObject(set),
     patch: {},
   }));

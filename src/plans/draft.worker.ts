@@ -42,7 +42,7 @@ export async function isAllowed({ checker, signal }: Snapshot, permission: Permi
 
 export function patchSet(
   set: SetItem,
-  change: Pick<PatchStep, 'patch' | 'subresource' | 'kubectl' | 'holdsRollout'>,
+  change: Pick<PatchStep, 'extra' | 'patch' | 'subresource' | 'kubectl' | 'holdsRollout'>,
 ): Draft {
   return { steps: [{ type: 'patch', object: stepObject(set), group: set.uid, ...change }] };
 }

@@ -38,7 +38,7 @@ export async function completePlan(
   snapshot: Snapshot,
   draft: Draft,
   { retainVolumes, isPreview }: { readonly retainVolumes?: boolean; readonly isPreview?: boolean },
-): Promise<Omit<RunnablePlan, 'extras'>> {
+): Promise<RunnablePlan> {
   const triedDraft = await trySteps(snapshot, draft.steps);
   const volumeSteps = retainVolumes ? await retainSteps(snapshot, triedDraft.steps) : [];
   const retainDraft = await trySteps(snapshot, volumeSteps);
@@ -59,6 +59,7 @@ export async function completePlan(
   const kept = keptObjects(snapshot, draft, healed);
   return {
     steps: steps.map((step) => ({ ...plannedStep(step), isUnderWay: isUnderWay(snapshot, step) })),
+    extras: extrasOf(steps),
     effects,
     risks: describeRisks(risks),
     // A drain doesn't wait until a broken pod has healed.
@@ -74,6 +75,12 @@ export async function completePlan(
     kubectl: kubectlCommands(steps, draft),
     ...confirmationOf(prediction, risks, draft),
   };
+}
+
+function extrasOf(steps: readonly Step[]): Plan['extras'] {
+  return [...Map.groupBy(steps, ({ extra }) => extra)].flatMap(([type, group]) =>
+    type ? { type, names: group.map(({ object }) => object.name).sort() } : [],
+  );
 }
 
 function isUnderWay({ items }: Snapshot, step: Step): boolean {
@@ -183,7 +190,12 @@ async function retainSteps(snapshot: Snapshot, steps: readonly Step[]): Promise<
     .flatMap(({ uid = '' }) => snapshot.items.get(uid) ?? []);
   const patch = { spec: { persistentVolumeReclaimPolicy: 'Retain' } };
   const volumes = [...reclaimedVolumes, ...volumesAtRisk(healed)];
-  return volumes.map((volume) => ({ type: 'patch', object: stepObject(volume), patch }));
+  return volumes.map((volume) => ({
+    type: 'patch',
+    extra: 'retainVolumes',
+    object: stepObject(volume),
+    patch,
+  }));
 }
 
 function kubectlCommands(steps: readonly Step[], { command }: Draft): readonly KubectlCommand[] {

@@ -3,7 +3,7 @@ import { DisposableStore } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
 import { namedOperation } from '../../operations/namedOperation.ts';
 import { makePlan } from '../../operations/planners.worker.ts';
-import { summarizePlan } from '../../plans/dialog/dialogText.ts';
+import { isDangerous, summarizePlan } from '../../plans/dialog/dialogText.ts';
 import { findRefusal, mayLoseData } from '../../plans/dialog/planText.ts';
 import { setResources } from '../../state/objects/refs.ts';
 import { selectedNamespaces } from '../../state/protocol.ts';
@@ -89,6 +89,7 @@ export function serveTools(services: ViewServices): void {
         namespace,
         effects: plan.effects.length,
         losesData: mayLoseData(plan),
+        dangerous: isDangerous(plan),
         refused,
       },
       items: lines.map((text) => ({ text })),

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { notify, showStatus } from '../../host/notify.ts';
 import { completeStep } from '../../host/walkthrough.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
-import { hasRisk } from '../../plans/dialog/planText.ts';
+import { hasRisk, mayLoseData } from '../../plans/dialog/planText.ts';
 import { sentences } from '../../plans/dialog/riskType.ts';
 import { conflictError } from '../../plans/model/errors.ts';
 import { type NamedSet, stepObjects } from '../../plans/model/refs.ts';
@@ -125,7 +125,7 @@ async function offerRestart(deps: Deps, where: Where, { risks }: Plan): Promise<
   const stale = risks.filter(({ code }) => code === 'stale-environment');
   const users = stale.flatMap(({ objects = [] }) => objects);
   const sets = new Map(users.map((set) => [set.uid, { ...set, uid: undefined } as NamedSet]));
-  if (sets.size === 0 || hasRisk({ risks }, 'obstacle', 'data-unmounted', 'first-password')) return;
+  if (sets.size === 0 || mayLoseData({ risks }) || hasRisk({ risks }, 'obstacle')) return;
   const message = stale.map((risk) => risk.message).join(' ');
   if (await notify('information', message, vscode.l10n.t('Restart…')))
     await restart(deps, where, [...sets.values()]);

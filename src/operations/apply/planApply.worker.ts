@@ -150,7 +150,7 @@ async function planSteps(
   const object = live && !recreation ? live : named;
   return [
     ...(recreation ? [{ ...recreation, group }] : []),
-    { type: 'apply', object, group, manifest, changes, after, isKindNew },
+    { type: 'apply', extra: false, object, group, manifest, changes, after, isKindNew },
   ];
 }
 

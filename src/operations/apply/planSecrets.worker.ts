@@ -65,7 +65,13 @@ function definedSecrets(object: Trial['object']): readonly string[] {
 }
 
 async function planSecret(snapshot: Snapshot, { object, keys, isDeferred }: WantedSecret): Promise<Draft> {
-  const step: GenerateSecretStep = { type: 'generateSecret', object, generatedKeys: keys, isNew: true };
+  const step: GenerateSecretStep = {
+    type: 'generateSecret',
+    extra: false,
+    object,
+    generatedKeys: keys,
+    isNew: true,
+  };
   const unchecked: Draft = { steps: [], risks: [{ code: 'unchecked', type: 'secret', objects: [object] }] };
   if (isDeferred)
     return (await isAllowed(snapshot, permissionOn(object, 'create'))) ? { steps: [step] } : unchecked;

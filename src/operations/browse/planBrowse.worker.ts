@@ -31,7 +31,7 @@ export async function planBrowse(snapshot: Snapshot, operation: OperationOf<'bro
   // This comes first, because the next refusal makes the command ask for a user.
   const missing = await checkPermissions(
     snapshot,
-    requiredPermissions([{ type: 'createHelper', object, job: {} }]),
+    requiredPermissions([{ type: 'createHelper', extra: false, object, job: {} }]),
   );
   if (missing.length > 0) return { steps: [], risks: missing };
   const origin = findOrigin(snapshot, claim);
@@ -48,7 +48,14 @@ export async function planBrowse(snapshot: Snapshot, operation: OperationOf<'bro
   // The kubelet doesn't apply fsGroup to a read-only volume.
   const readOnly = admitted.spec?.securityContext?.fsGroup !== undefined;
   return {
-    steps: [{ type: 'createHelper', object, job: helperJob(name, helperPod({ ...options, readOnly })) }],
+    steps: [
+      {
+        type: 'createHelper',
+        extra: false,
+        object,
+        job: helperJob(name, helperPod({ ...options, readOnly })),
+      },
+    ],
     risks: [
       { code: 'temporary-pod', image, user, claim, readOnly, seconds: LEASE_SECONDS, hours: MAX_HOURS },
     ],

@@ -25,7 +25,12 @@ export async function planDebug(snapshot: Snapshot, operation: OperationOf<'debu
   const name = ephemeralName(pod, 'debug', container);
   if (pod.spec?.ephemeralContainers?.some((existing) => existing.name === name))
     return { steps: [], debugContainer: name };
-  const step = { type: 'addDebugContainer', object, container: { name, ...container } } as const;
+  const step = {
+    type: 'addDebugContainer',
+    extra: false,
+    object,
+    container: { name, ...container },
+  } as const;
   const rejection = (await trySteps(snapshot, [step])).risks?.find(isRefusal);
   if (rejection?.code !== 'rejected') return { steps: [step], risks, debugContainer: name };
   // Pod Security checks the whole pod again, which may be older than the namespace's level.

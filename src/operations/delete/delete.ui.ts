@@ -5,7 +5,7 @@ import { selectedSet, setOf } from '../../host/pickers.ts';
 import { rowsOf } from '../../host/selection.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { isAmong, kindsText } from '../../plans/dialog/effectsText.ts';
-import { hasRisk, losesData } from '../../plans/dialog/planText.ts';
+import { hasRisk, deletesData } from '../../plans/dialog/planText.ts';
 import { namesText } from '../../plans/model/changeText.ts';
 import { type ObjectRef, stepObjects } from '../../plans/model/refs.ts';
 import type { Plan } from '../../plans/plan.ts';
@@ -165,7 +165,7 @@ function keepingLabel(plan: Plan): string {
 }
 
 function keepsClaims(plan: Plan): boolean {
-  const isAtRisk = losesData(plan) || mayOthersDelete(plan);
+  const isAtRisk = deletesData(plan) || mayOthersDelete(plan);
   return plan.kept.some(({ kind }) => kind !== 'Secret') && !isAtRisk;
 }
 

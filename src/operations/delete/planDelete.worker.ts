@@ -82,7 +82,7 @@ function remaining(secrets: readonly SimulatedObject[], steps: readonly Step[]):
 }
 
 function deletion(item: SimulatedObject): DeleteStep {
-  return { type: 'delete', object: { ...stepObject(item), generation: undefined } };
+  return { type: 'delete', extra: false, object: { ...stepObject(item), generation: undefined } };
 }
 
 /** Returns the step that detaches a set's claims, if it owns any or may come to own them. */
@@ -97,7 +97,7 @@ function retention(
     item.namespace === set.namespace &&
     retainedOwners(set, item, claims).length < item.owners.length;
   return deletesClaims(set.raw, 'whenDeleted') || [...items.values()].some(isOwned)
-    ? [{ type: 'retainClaims', object: stepObject(set), claims }]
+    ? [{ type: 'retainClaims', extra: 'detachClaims', object: stepObject(set), claims }]
     : [];
 }
 

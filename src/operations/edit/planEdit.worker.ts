@@ -87,7 +87,7 @@ async function planChange(snapshot: Snapshot, set: SimulatedObject, wanted: AnyS
   const group = set.uid;
 
   const steps: Step[] = recreating ? [{ ...recreating, group }] : [];
-  if (isPatched) steps.push({ type: 'editSet', object, group, patch, before, result });
+  if (isPatched) steps.push({ type: 'editSet', extra: false, object, group, patch, before, result });
   return withUnblocking(snapshot, { steps, risks: recreating ? recreationRisks(recreating, before) : [] });
 }
 

@@ -39,6 +39,7 @@ export function evictionSteps(
       const [set, previous] = [statefulSetOf(start, pod), sorted[at - 1]];
       return {
         type: 'evictPod',
+        extra: false,
         object: stepObject(pod),
         group,
         node: pod.node ?? '',

@@ -14,6 +14,7 @@ export async function planCordon(
   return {
     steps: found.map((node) => ({
       type: 'patch',
+      extra: false,
       object: stepObject(node),
       group: node.uid,
       patch,

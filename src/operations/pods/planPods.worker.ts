@@ -26,7 +26,13 @@ export async function planDeletePods(
   // With OrderedReady, the lowest missing ordinal blocks the others. Other orders race the controller.
   livePods.sort((a, b) => compareNames(a.name, b.name));
   return {
-    steps: livePods.map((pod) => ({ type: 'deletePod', object: stepObject(pod), group: pod.uid, force })),
+    steps: livePods.map((pod) => ({
+      type: 'deletePod',
+      extra: false,
+      object: stepObject(pod),
+      group: pod.uid,
+      force,
+    })),
   };
 }
 
@@ -111,7 +117,14 @@ export function failingReplacements(set: SetItem, pods: readonly PodItem[]): rea
 
 function replacement(set: SetItem, pod: PodItem): ReplacePodStep {
   const pods = desiredPods(set);
-  return { type: 'replacePod', object: stepObject(pod), set: stepObject(set), pods, group: set.uid };
+  return {
+    type: 'replacePod',
+    extra: false,
+    object: stepObject(pod),
+    set: stepObject(set),
+    pods,
+    group: set.uid,
+  };
 }
 
 function comparePositions({ kind }: SetItem, a: PodItem, b: PodItem): number {

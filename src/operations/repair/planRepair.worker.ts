@@ -41,6 +41,7 @@ export async function planRepair(snapshot: Snapshot, operation: OperationOf<'rep
   const check = { name: ephemeralName(pod, 'check', container), command: ['/bin/sh', '-c', 'sleep 0'] };
   const step: BeginRepairStep = {
     type: 'beginRepair',
+    extra: false,
     object: stepObject(item),
     check: { ...container, ...check },
     container: { ...container, name },
@@ -61,7 +62,10 @@ export async function planFinishRepair(
   const item = await snapshot.existing(types.Pod, pod);
   if (repairSince(item.labels) === undefined)
     return refused('no-repair', l10n.t("Pod {0} isn't stopped for repair.", item.name));
-  return { steps: [{ type: 'endRepair', object: stepObject(item) }], risks: [{ code: 'repair-terminal' }] };
+  return {
+    steps: [{ type: 'endRepair', extra: false, object: stepObject(item) }],
+    risks: [{ code: 'repair-terminal' }],
+  };
 }
 
 /**

@@ -7,6 +7,7 @@ import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { Rollout } from '../../plans/simulation/rollout.ts';
 import { partitionPatch } from '../../plans/steps/helpers/hold.worker.ts';
 import { kubectlPath } from '../../plans/steps/helpers/kubectl.ts';
+import type { Step } from '../../plans/steps/table.worker.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
 import type { OperationOf } from '../operation.ts';
 import { failingReplacements, readMembers, replacements } from '../pods/planPods.worker.ts';
@@ -39,7 +40,10 @@ async function restart(snapshot: Snapshot, set: SetItem): Promise<Draft> {
     if (members.length === 0) return refused('no-pods', l10n.t('{0} currently has no pod.', set.name));
     const failing = await findReplaceable(snapshot, members);
     const others = members.filter((pod) => !pod.isTerminating && !pod.hasEnded && !failing.includes(pod));
-    const steps = [...failingReplacements(set, failing), ...replacements(set, others)];
+    const steps = [...failingReplacements(set, failing), ...replacements(set, others)].map((step): Step => ({
+      ...step,
+      extra: 'restartPods',
+    }));
     const risks = failing.length > 1 ? [{ code: 'one-by-one' } as const] : [];
     return combined([{ steps, risks }, recoveryHint(snapshot, others, 'deletePod')]);
   }
@@ -48,7 +52,7 @@ async function restart(snapshot: Snapshot, set: SetItem): Promise<Draft> {
   };
   const patch = { spec: { template: { metadata: { annotations } } } };
   const kubectl = ['rollout', 'restart', kubectlPath(set)];
-  return patchSet(set, { patch, kubectl });
+  return patchSet(set, { extra: false, patch, kubectl });
 }
 
 export function unlistedRevisions({ name }: SimulatedObject): string {
@@ -83,7 +87,7 @@ export async function planRollBack(snapshot: Snapshot, operation: OperationOf<'r
   const isHeld = Boolean(set.raw.spec?.updateStrategy?.rollingUpdate?.partition);
   const risks = isHeld ? [{ code: 'hold-stays', set: set.name } as const] : [];
   return withUnblocking(snapshot, {
-    ...patchSet(set, { patch, kubectl }),
+    ...patchSet(set, { extra: false, patch, kubectl }),
     risks,
     omittedRisks: ['revision'],
   });
@@ -103,10 +107,16 @@ export async function planUnblock(snapshot: Snapshot, operation: OperationOf<'un
     return refused('not-blocked', l10n.t('No outdated pod blocks the rollout of {0}.', set.name));
   const after = stepObject(set);
   const deletions: Draft = {
-    steps: pods.map((pod) => ({ type: 'deletePod', object: stepObject(pod), after, group: set.uid })),
+    steps: pods.map((pod) => ({
+      type: 'deletePod',
+      extra: false,
+      object: stepObject(pod),
+      after,
+      group: set.uid,
+    })),
   };
   const needsPartition = pods.some((pod) => returnsOutdated(snapshot, rollout, pod));
-  return needsPartition ? combined([setPartition(set, 0), deletions]) : deletions;
+  return needsPartition ? combined([setPartition(set, 0, 'addPartition'), deletions]) : deletions;
 }
 
 /**
@@ -146,7 +156,7 @@ export async function planHold(snapshot: Snapshot, operation: OperationOf<'hold'
   const objects = pods.filter((pod) => offsetIn(set, pod) < to);
   const changing = objects.filter((pod) => revisionOf(pod) !== current).map(({ name }) => name);
   const unheld = outdated.filter((pod) => offsetIn(set, pod) >= to).map(({ name }) => name);
-  const { steps } = patchSet(set, { patch: partitionPatch(to), holdsRollout: isRolling });
+  const { steps } = patchSet(set, { extra: false, patch: partitionPatch(to), holdsRollout: isRolling });
   return { steps, risks: [{ code: 'held', objects, changing, unheld }] };
 }
 
@@ -161,14 +171,15 @@ export async function planContinue(snapshot: Snapshot, operation: OperationOf<'c
   const set = await snapshot.set(operation.set);
   const { partition, replicas } = trimStatefulSet(set.raw);
   if (partition === 0) return refused('not-held', l10n.t("The rollout of {0} isn't on hold.", set.name));
-  return setPartition(set, operation.pods === 'all' ? 0 : Math.max(0, Math.min(partition, replicas) - 1));
+  const next = operation.pods === 'all' ? 0 : Math.max(0, Math.min(partition, replicas) - 1);
+  return setPartition(set, next, false);
 }
 
 /** A partition of N leaves the first N pods unchanged. */
-function setPartition(set: SetItem, partition: number): Draft {
+function setPartition(set: SetItem, partition: number, extra: Step['extra']): Draft {
   const { updateStrategy } = trimStatefulSet(set.raw);
   return updateStrategy === 'RollingUpdate'
-    ? patchSet(set, { patch: partitionPatch(partition) })
+    ? patchSet(set, { extra, patch: partitionPatch(partition) })
     : notRolling(set);
 }
 

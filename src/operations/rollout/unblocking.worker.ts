@@ -52,6 +52,7 @@ async function unblock(
   );
   const steps = claims.map((claim): Step => ({
     type: 'deleteClaim',
+    extra: 'deleteClaims',
     object: stepObject(claim),
     set: refOf(set),
     group,
@@ -63,7 +64,13 @@ async function unblock(
   const [failing] = await findReplaceable(snapshot, lowestBroken, [...earlier, ...steps]);
   const replaced = podsInRange(snapshot, set).find(({ uid }) => uid === failing?.uid || users.has(uid));
   if (replaced) {
-    const deletion = { type: 'deletePod', object: stepObject(replaced), after, group } as const;
+    const deletion = {
+      type: 'deletePod',
+      extra: 'replacePods',
+      object: stepObject(replaced),
+      after,
+      group,
+    } as const;
     steps.push(users.has(replaced.uid) ? deletion : { ...deletion, onlyIfFailing: true });
   }
   if ((await trySteps(snapshot, steps)).risks?.some(isRefusal))
@@ -131,6 +138,7 @@ export async function findReplaceable(
   if (broken.length === 0) return [];
   const deletions = broken.map((pod): Step => ({
     type: 'deletePod',
+    extra: 'replacePods',
     object: stepObject(pod),
     onlyIfFailing: true,
   }));

@@ -6,7 +6,7 @@ export async function planScale(snapshot: Snapshot, { set: wanted, replicas }: S
   const set = await snapshot.set(wanted);
   if ((set.raw.spec?.replicas ?? 1) === replicas) return { steps: [] };
   const kubectl = ['scale', `statefulset/${set.name}`, `--replicas=${replicas}`];
-  return patchSet(set, { patch: { spec: { replicas } }, subresource: 'scale', kubectl });
+  return patchSet(set, { extra: false, patch: { spec: { replicas } }, subresource: 'scale', kubectl });
 }
 
 export async function planScaleSeveral(

@@ -80,6 +80,7 @@ export function recreation(snapshot: Snapshot, set: SetItem, fields: object): Re
   };
   return {
     type: 'recreateSet',
+    extra: 'recreateSets',
     object: stepObject(set),
     saved,
     forgottenPods: heldTemplate ? [] : oldPods.map(refOf),
@@ -90,7 +91,7 @@ export function recreation(snapshot: Snapshot, set: SetItem, fields: object): Re
 export function resumedCreation(snapshot: Snapshot, saved: SavedSet): RecreateSetStep {
   const { namespace, name } = saved.set;
   const object = { ...types.StatefulSet, namespace, name };
-  const step = { type: 'recreateSet', object, saved, isResumed: true } as const;
+  const step = { type: 'recreateSet', extra: false, object, saved, isResumed: true } as const;
   if (!saved.heldTemplate) return step;
   const raw = parseDefinition(saved);
   const { partition, replicas } = trimStatefulSet(raw);

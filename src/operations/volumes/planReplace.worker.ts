@@ -69,8 +69,13 @@ export async function planReplaceVolume(
   ]);
   const force = pod !== undefined && isOnLostNode(model, pod);
   const steps: readonly Step[] = [
-    ...claims.map((claim): Step => ({ type: 'deleteClaim', object: stepObject(claim), set: refOf(set) })),
-    ...(pod ? [{ type: 'deletePod', object: stepObject(pod), force } as const] : []),
+    ...claims.map((claim): Step => ({
+      type: 'deleteClaim',
+      extra: false,
+      object: stepObject(claim),
+      set: refOf(set),
+    })),
+    ...(pod ? [{ type: 'deletePod', extra: false, object: stepObject(pod), force } as const] : []),
   ];
   const mayBeLost = force || !pod?.isScheduled;
   const risks = [
@@ -172,7 +177,7 @@ async function keepVolume(
   };
   if (Object.keys(spec).length === 0) return { steps: [] };
   if (isReserved || (await isAllowed(snapshot, permissionOn(object, 'patch'))))
-    return { steps: [{ type: 'patch', object, patch: { spec } }] };
+    return { steps: [{ type: 'patch', extra: 'retainVolumes', object, patch: { spec } }] };
   return { steps: [], risks: [{ code: 'not-retained', volume: volume.name }] };
 }
 

@@ -53,7 +53,14 @@ export async function planGrow(snapshot: Snapshot, operation: OperationOf<'grow'
     const canonical = await tryResize(snapshot, claim, size);
     const isMounted = mounted.has(claim.name);
     const earlierPending = requested(claim.raw) < bytes(size) ? pendingSince(claim.raw) : undefined;
-    steps.push({ type: 'growClaim', object: stepObject(claim), size: canonical, isMounted, earlierPending });
+    steps.push({
+      type: 'growClaim',
+      extra: false,
+      object: stepObject(claim),
+      size: canonical,
+      isMounted,
+      earlierPending,
+    });
   }
   if (bytes(size) === current) return { steps };
   const volumeClaimTemplates = templates.map((claim) =>
@@ -109,13 +116,15 @@ export async function planResume(snapshot: Snapshot, { saved }: OperationOf<'res
     // Keep what others have changed since.
     const fields = { ...immutablePart(spec), ...ownPolicyChange(live, saved) };
     const step = recreation(snapshot, live, fields);
-    return { steps: [{ ...step, isResumed: true }], risks: revisionRisks(step) };
+    return { steps: [{ ...step, extra: false, isResumed: true }], risks: revisionRisks(step) };
   }
   if (!isHalfDone(live.raw, saved)) return { steps: [] };
   const { template, updateStrategy } = saved.heldTemplate ? spec : (live.raw.spec ?? {});
   const manifest = JSON.stringify({ ...definition, spec: { ...live.raw.spec, template, updateStrategy } });
   const object = stepObject(live);
-  return { steps: [{ type: 'recreateSet', object, saved: { ...saved, manifest }, isResumed: true }] };
+  return {
+    steps: [{ type: 'recreateSet', extra: false, object, saved: { ...saved, manifest }, isResumed: true }],
+  };
 }
 
 /** Plans to undo an interrupted re-creation. It has a risk if the saved definition is still needed. */
@@ -124,7 +133,7 @@ export async function planDiscard(snapshot: Snapshot, { saved }: OperationOf<'di
   if (!live || live.isTerminating || (saved.heldTemplate && isHalfDone(live.raw, saved)))
     return { steps: [], risks: [{ code: 'only-copy', set: saved.set.name }] };
   const spec = live.uid === saved.set.uid ? ownPolicyChange(live, saved) : undefined;
-  return spec ? patchSet(live, { patch: { spec } }) : { steps: [] };
+  return spec ? patchSet(live, { extra: 'restorePolicy', patch: { spec } }) : { steps: [] };
 }
 
 async function liveSet(snapshot: Snapshot, { set }: SavedSet): Promise<SetItem | undefined> {

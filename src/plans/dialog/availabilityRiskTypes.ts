@@ -31,6 +31,15 @@ interface AwaitedByRollout {
   readonly nodes: Names;
 }
 
+interface Outage {
+  readonly kind: string;
+  readonly set: string;
+  readonly namespace?: string;
+  readonly isTemporary: boolean;
+  /** True if the pods are several members of a quorum. */
+  readonly isQuorum?: boolean;
+}
+
 interface Quorum {
   readonly set: string;
   readonly namespace?: string;
@@ -41,9 +50,10 @@ interface Quorum {
 }
 
 export const availabilityRiskTypes = {
-  'no-ready-pod': defineRisk<{ kind: string; set: string; namespace?: string; isTemporary: boolean }>({
+  'no-ready-pod': defineRisk<Outage>({
     meaning: 'No pod of a remaining workload stays ready',
     level: 'availability',
+    losesData: false,
     headline: ({ set }) => l10n.t('No pod of {0} will be ready.', set),
     message: ({ kind, set, isTemporary }) =>
       isTemporary
@@ -54,6 +64,7 @@ export const availabilityRiskTypes = {
   majority: defineRisk<Quorum>({
     meaning: 'Half or fewer of the members of a quorum system, such as ZooKeeper or etcd, stay ready',
     level: 'availability',
+    losesData: false,
     rank: () => 1,
     headline: ({ set, peers }) =>
       peers.length > 0 ? l10n.t('{0} may lose its quorum.', set) : l10n.t('{0} will lose its quorum.', set),
@@ -78,11 +89,13 @@ export const availabilityRiskTypes = {
   'half-ready': defineRisk<Quorum>({
     meaning: 'Half of the members stay ready, and another workload, such as an arbiter, may break the tie',
     level: 'availability',
+    losesData: false,
     message: sharedQuorumText,
   }),
   'separate-servers': defineRisk<{ set: string; title: string; replicas: number; isCertain: boolean }>({
     meaning: 'More replicas are separate servers with their own data, such as two PostgreSQL primaries',
     level: 'availability',
+    losesData: false,
     message: ({ set, title, replicas, isCertain }) =>
       isCertain
         ? l10n.t(
@@ -103,6 +116,7 @@ export const availabilityRiskTypes = {
   >({
     meaning: "The [system's members](systems.md#scaling) don't follow the number of replicas",
     level: 'availability',
+    losesData: false,
     message: ({ set, replicas, list, add, move, remove }) =>
       sentences(
         `${set}:`,
@@ -115,6 +129,7 @@ export const availabilityRiskTypes = {
   budget: defineRisk<{ budget: string; needed: number; ready: number }>({
     meaning: 'A PodDisruptionBudget will be violated',
     level: 'availability',
+    losesData: false,
     message: ({ budget, needed, ready }) =>
       l10n.t(
         'PodDisruptionBudget {0} will be violated. Ready pods: {1} required, {2} left.',
@@ -126,12 +141,14 @@ export const availabilityRiskTypes = {
   primary: defineRisk<Objects>({
     meaning: 'The [primary](plans.md#roles) will be deleted or re-created, while its workload stays',
     level: 'availability',
+    losesData: false,
     message: ({ objects }) =>
       l10n.t('The primary is affected: {0}. Writes can fail until there is a new one.', objectsText(objects)),
   }),
   revision: defineRisk<Objects & { changes: readonly FieldChange[]; isResumed: boolean }>({
     meaning: 'Pods get a template that was waiting for them, such as a held update',
     level: 'availability',
+    losesData: false,
     message: ({ objects, changes }) =>
       l10n.t('Re-creating {0} applies another revision: {1}.', objectsText(objects), changeText(changes)),
     brief: ({ objects, changes, isResumed }) =>
@@ -146,6 +163,7 @@ export const availabilityRiskTypes = {
   downgrade: defineRisk<Objects & { set: string; namespace?: string; changes: readonly FieldChange[] }>({
     meaning: 'A pod below the partition is re-created with an older revision than it has',
     level: 'availability',
+    losesData: false,
     headline: ({ objects }) => l10n.t('{0} will get an older revision.', objectsText(objects, 3)),
     message: ({ objects, changes }) =>
       l10n.t(
@@ -158,6 +176,7 @@ export const availabilityRiskTypes = {
   obstacle: defineRisk<BlockedPods>({
     meaning: "A pod won't come back, or a [new pod](plan-reference.md#new-pods) won't start",
     level: 'availability',
+    losesData: false,
     headline: (pods) => (pods.isLost && !pods.awaitsUncordon ? obstacleText(pods) : undefined),
     message: (pods) =>
       sentences(
@@ -169,6 +188,7 @@ export const availabilityRiskTypes = {
   'ordered-return': defineRisk<Objects & { first: string }>({
     meaning: 'With OrderedReady, deleted pods return only after the lowest of them is ready',
     level: 'availability',
+    losesData: false,
     headline: ({ objects, first }) => waitingText(objectsText(objects, 3), first),
     message: ({ objects, first }) =>
       sentences(
@@ -182,6 +202,7 @@ export const availabilityRiskTypes = {
   excluded: defineRisk<{ set: string; nodes: Names }>({
     meaning: 'A node loses its pod of a DaemonSet, and is excluded from getting a new one',
     level: 'availability',
+    losesData: false,
     headline: ({ set, nodes }) => l10n.t("{0} won't come back on {1}.", set, namesText(nodes, 3)),
     message: ({ set, nodes }) =>
       l10n.t(
@@ -193,6 +214,7 @@ export const availabilityRiskTypes = {
   mutation: defineRisk<{ kind: string; name: string; changes: readonly FieldChange[]; isInSpec: boolean }>({
     meaning: 'Admission changes more than the steps do. The effects include it',
     level: ({ isInSpec }) => (isInSpec ? 'availability' : 'other'),
+    losesData: false,
     headline: ({ isInSpec }) => (isInSpec ? l10n.t('Admission changes more than you asked for.') : undefined),
     message: ({ kind, name, changes }) =>
       l10n.t('Admission also changes {0} {1}: {2}.', kind, name, changeText(changes)),
@@ -200,6 +222,7 @@ export const availabilityRiskTypes = {
   'claim-template': defineRisk<Objects & { set: string }>({
     meaning: 'The rollout stops, because running pods lack a claim',
     level: 'availability',
+    losesData: false,
     message: ({ set, objects }) =>
       l10n.t(
         "Running pods can't get a new volume, so {0} makes no progress until you delete these pods, the lowest ordinal first: {1}.",
@@ -210,6 +233,7 @@ export const availabilityRiskTypes = {
   'host-port': defineRisk<{ set: string; port: number }>({
     meaning: "New pods can't start, because the old ones have their port",
     level: 'availability',
+    losesData: false,
     message: ({ set, port }) =>
       l10n.t(
         "The new pods of {0} can't start, because the old ones use host port {1}. Set maxSurge to 0 and maxUnavailable to 1.",
@@ -220,6 +244,7 @@ export const availabilityRiskTypes = {
   'name-taken': defineRisk<Objects & { set: string }>({
     meaning: "Pods can't be created, because others have their names",
     level: 'availability',
+    losesData: false,
     headline: ({ set }) => l10n.t("{0} can't create some of its pods.", set),
     message: ({ set, objects }) =>
       l10n.t(
@@ -231,6 +256,7 @@ export const availabilityRiskTypes = {
   'network-plugin': defineRisk<{ set: string; nodes: Names }>({
     meaning: 'A node loses the pod of its network plugin, such as Cilium, and gets no working successor',
     level: 'availability',
+    losesData: false,
     headline: ({ set, nodes }) => networkText(set, nodes),
     message: ({ set, nodes }) =>
       sentences(
@@ -244,6 +270,7 @@ export const availabilityRiskTypes = {
   'object-in-use': defineRisk<Objects & { kind: string; name: string }>({
     meaning: 'A remaining workload uses a deleted ServiceAccount, ConfigMap, Secret or governing Service',
     level: 'availability',
+    losesData: false,
     message({ kind, name, objects }) {
       const users = namesText(objects.map((user) => `${user.kind} ${user.name}`));
       return kind === 'Service'
@@ -254,6 +281,7 @@ export const availabilityRiskTypes = {
   'no-endpoints': defineRisk<Objects & { service: string; hasOthers: boolean }>({
     meaning: 'A Service stops selecting pods, because their labels or its selector change',
     level: 'availability',
+    losesData: false,
     message: ({ service, objects, hasOthers }) =>
       hasOthers
         ? l10n.t('Service {0} will no longer select {1}.', service, objectsText(objects))
@@ -266,6 +294,7 @@ export const availabilityRiskTypes = {
   'waits-for-node': defineRisk<{ nodes: Names; delaysSuccessor: boolean }>({
     meaning: 'The remaining effects are _delayed_ until a node is ready',
     level: 'availability',
+    losesData: false,
     headline: ({ delaysSuccessor }) =>
       delaysSuccessor ? l10n.t("A pod won't come back while a node isn't ready.") : undefined,
     message: ({ nodes }) =>
@@ -276,6 +305,7 @@ export const availabilityRiskTypes = {
   'waits-for-pod': defineRisk<{ pods: Names }>({
     meaning: 'The remaining effects are _delayed_ until a pod is ready',
     level: 'availability',
+    losesData: false,
     message: ({ pods }) =>
       pods.length === 1
         ? l10n.t("The change can't finish while pod {0} isn't ready.", namesText(pods))
@@ -285,11 +315,13 @@ export const availabilityRiskTypes = {
     meaning:
       "An earlier rollout is stuck. Its remaining effects are _delayed_, and don't follow from the change",
     level: 'other',
+    losesData: false,
     message: rolloutConditionText,
   }),
   finalizer: defineRisk<Objects & { finalizer: string }>({
     meaning: 'The remaining effects are _delayed_ until a finalizer is removed',
     level: 'availability',
+    losesData: false,
     message: ({ finalizer, objects }) =>
       l10n.t(
         'Finalizer {0} keeps {1} Terminating, even after a forced deletion, until its controller has cleaned up. That may delete more than is listed here.',
@@ -300,6 +332,7 @@ export const availabilityRiskTypes = {
   'resize-lost': defineRisk<Objects & { changes: readonly FieldChange[] }>({
     meaning: 'A pod was resized in place, and its successor gets the resources of the template',
     level: 'availability',
+    losesData: false,
     message: ({ objects, changes }) =>
       l10n.t(
         'The in-place resize of {0} is lost: {1}. To keep it, change the template.',

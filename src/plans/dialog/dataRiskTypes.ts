@@ -27,6 +27,7 @@ export const dataRiskTypes = {
   'data-loss': defineRisk<Loss>({
     meaning: 'Volume claims, volumes or other objects with data will be deleted',
     level: 'data',
+    losesData: true,
     headline: ({ type }) => (type === 'contents' ? undefined : l10n.t('Data will be lost.')),
     message: (loss) => (loss.type === 'contents' ? lossText(loss) : l10n.t('Data loss: {0}', lossText(loss))),
     brief: lossText,
@@ -34,6 +35,7 @@ export const dataRiskTypes = {
   'volume-released': defineRisk<Objects<{ volume?: string }>>({
     meaning: 'A claim will be deleted, but its data stays in a released PersistentVolume',
     level: 'data',
+    losesData: false,
     headline: () => l10n.t('The old data will no longer be mounted.'),
     message: ({ objects }) =>
       l10n.t(
@@ -49,6 +51,7 @@ export const dataRiskTypes = {
   'volume-gone': defineRisk<Objects>({
     meaning: 'A Lost claim will be deleted',
     level: 'data',
+    losesData: false,
     headline: () => l10n.t('Volume claims will be deleted.'),
     message: ({ objects }) =>
       l10n.t(
@@ -59,6 +62,7 @@ export const dataRiskTypes = {
   retention: defineRisk<Retention>({
     meaning: 'A retention or reclaim policy will delete data later',
     level: 'data',
+    losesData: true,
     headline: ({ policy }) =>
       policy === 'revertedGrowth' ? undefined : l10n.t('Data will no longer be retained.'),
     message({ name, policy }) {
@@ -87,6 +91,7 @@ export const dataRiskTypes = {
   'claim-terminating': defineRisk<Objects & { claim: string }>({
     meaning: 'A claim is being deleted, and other pods still keep it',
     level: 'data',
+    losesData: true,
     headline: () => l10n.t('A volume claim is being deleted.'),
     message: ({ claim, objects }) =>
       l10n.t(
@@ -98,6 +103,7 @@ export const dataRiskTypes = {
   forced: defineRisk<{ reusesNames: boolean }>({
     meaning: 'The containers of a force-deleted pod may still be running',
     level: 'data',
+    losesData: true,
     headline: () => l10n.t('Old containers may keep running and damage data.'),
     message: ({ reusesNames }) =>
       reusesNames
@@ -110,28 +116,33 @@ export const dataRiskTypes = {
   'node-ready': defineRisk<{ node: string }>({
     meaning: 'The node of a force-deleted pod is ready',
     level: 'data',
+    losesData: false,
     message: ({ node }) => l10n.t("Node {0} is ready, so you probably don't need force there.", node),
   }),
   'node-not-ready': defineRisk<{ node: string }>({
     meaning: "The node of a force-deleted pod isn't ready",
     level: 'data',
+    losesData: false,
     message: ({ node }) =>
       l10n.t('Node {0} is not ready. Make sure that it is shut down, not just disconnected.', node),
   }),
   'node-gone': defineRisk<{ node: string }>({
     meaning: 'The node of a force-deleted pod no longer exists',
     level: 'data',
+    losesData: false,
     message: ({ node }) =>
       l10n.t('Node {0} no longer exists. Make sure that its machine is shut down.', node),
   }),
   'node-unknown': defineRisk<{ node: string }>({
     meaning: "The node of a force-deleted pod couldn't be read",
     level: 'data',
+    losesData: false,
     message: ({ node }) => l10n.t("Couldn't read node {0}. Make sure that it is shut down.", node),
   }),
   'ends-repair': defineRisk<Objects>({
     meaning: 'A pod that is stopped for [repair](repair.md) is replaced',
     level: 'data',
+    losesData: true,
     headline: () => l10n.t('This ends a repair.'),
     message: ({ objects }) =>
       l10n.t(
@@ -142,6 +153,7 @@ export const dataRiskTypes = {
   'empty-dir': defineRisk<{ name: string; volumes: Names; hasClaims: boolean }>({
     meaning: 'A pod loses its data in an `emptyDir`',
     level: 'data',
+    losesData: true,
     headline: () => l10n.t('Files in emptyDir volumes will be lost.'),
     message: ({ name, volumes, hasClaims }) => {
       const names = namesText(volumes);
@@ -157,6 +169,7 @@ export const dataRiskTypes = {
   'container-files': defineRisk<UnkeptDirectory & { name: string }>({
     meaning: "The data directory of a known system is, or may be, outside the pod's volumes",
     level: 'data',
+    losesData: true,
     headline: ({ isCertain }) => (isCertain ? l10n.t('Data will be lost.') : l10n.t('Data may be lost.')),
     message: ({ name, ...directory }) =>
       sentences(
@@ -170,6 +183,7 @@ export const dataRiskTypes = {
   'host-path': defineRisk<Objects<{ node?: string }> & { paths: Names; isClosed: boolean }>({
     meaning: "A StatefulSet's pod may leave its data behind in a `hostPath`",
     level: 'data',
+    losesData: true,
     headline: ({ isClosed }) =>
       isClosed ? l10n.t('Its hostPath data stays behind.') : l10n.t('Its hostPath data may stay behind.'),
     message: ({ objects, paths, isClosed }) => {
@@ -186,6 +200,7 @@ export const dataRiskTypes = {
   'password-deleted': defineRisk<{ namespace: string | undefined; name: string; isCertain: boolean }>({
     meaning: 'A [generated Secret](manifests.md#passwords) is deleted, but volumes that it opens stay',
     level: 'data',
+    losesData: true,
     headline: ({ isCertain }) =>
       isCertain ? l10n.t('The password for the remaining data will be lost.') : undefined,
     message: ({ name, isCertain }) =>
@@ -202,6 +217,7 @@ export const dataRiskTypes = {
   'password-regenerated': defineRisk<{ namespace: string | undefined; name: string }>({
     meaning: 'A password is [generated](manifests.md#passwords) for volumes that already exist',
     level: 'data',
+    losesData: true,
     headline: () => l10n.t('The new password may not open the existing data.'),
     message: ({ name }) =>
       l10n.t(
@@ -212,6 +228,7 @@ export const dataRiskTypes = {
   'password-empty': defineRisk<{ namespace: string | undefined; name: string; key: string }>({
     meaning: 'A key that _Apply Manifest_ would [generate](manifests.md#passwords) exists, but is empty',
     level: 'other',
+    losesData: false,
     headline: () => l10n.t('A password is empty.'),
     message: ({ name, key }) =>
       l10n.t(
@@ -223,6 +240,7 @@ export const dataRiskTypes = {
   'first-password': defineRisk<{ title: string; kind: string; name: string; isChanged: boolean }>({
     meaning: 'A password that a system reads only at its first start meets existing data',
     level: 'availability',
+    losesData: ({ isChanged }) => isChanged,
     // Unlike an outage during a rollout, this lasts.
     rank: () => 1,
     headline: ({ title, isChanged }) => (isChanged ? l10n.t('Logins to {0} may fail.', title) : undefined),
@@ -244,12 +262,14 @@ export const dataRiskTypes = {
   'database-version': defineRisk<NewVersion>({
     meaning: 'The data of a known system meets another [release series](systems.md#versions)',
     level: 'data',
+    losesData: true,
     headline: versionHeadline,
     message: (change) => sentences(versionHeadline(change), versionAdvice(change)),
   }),
   'new-name': defineRisk<{ namespace: string | undefined; set: string; claims: Names; services: Names }>({
     meaning: 'A new StatefulSet starts empty, while its selector matches the claims or pods of another name',
     level: 'data',
+    losesData: true,
     headline: ({ set }) => l10n.t('{0} starts without the existing data.', set),
     message: ({ set, claims, services }) =>
       sentences(
@@ -267,6 +287,7 @@ export const dataRiskTypes = {
   'earlier-volume': defineRisk<{ claims: Names; volumes: Names }>({
     meaning: 'A pending claim gets another storage class, although its earlier volume is Released',
     level: 'data',
+    losesData: true,
     headline: () => l10n.t('The earlier data stays behind.'),
     message: ({ claims, volumes }) =>
       l10n.t(
@@ -278,6 +299,7 @@ export const dataRiskTypes = {
   'data-unmounted': defineRisk<{ pods: Names; volumes: Names; isCertain: boolean }>({
     meaning: "A new mount, claim, data directory or first ordinal hides a pod's data from it",
     level: 'data',
+    losesData: true,
     headline: ({ isCertain }) =>
       isCertain
         ? l10n.t('Pods will no longer see their data.')

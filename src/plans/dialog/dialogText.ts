@@ -24,9 +24,14 @@ const MAX_PLACE_NAME_LENGTH = 50;
 const MAX_NAMES = 3;
 const MAX_SELECTED_NAMES = 10;
 
-/** Returns the worst consequence of a dangerous plan, or undefined for any other plan. */
+/** Returns whether Enter must not confirm a plan: it goes beyond kubectl, or has a grave consequence. */
+export function isDangerous(plan: Plan): boolean {
+  return plan.extras.length > 0 || findHeadline(plan) !== undefined;
+}
+
+/** Returns the worst consequence of a plan, or undefined if it has no grave one. */
 export function findHeadline(plan: Plan): string | undefined {
-  const [worst] = plan.risks.filter(isDangerous).sort((a, b) => a.rank - b.rank);
+  const [worst] = plan.risks.filter(isDanger).sort((a, b) => a.rank - b.rank);
   if (worst) return worst.headline ?? l10n.t('Data is at risk.');
   // A drain has a risk for each pod that it loses, and also evicts finished ones.
   return plan.drain ? undefined : endedPodsText(plan);
@@ -48,8 +53,8 @@ function endedPodsText({ effects, risks }: Plan): string | undefined {
   return isNamed ? l10n.t("{0} won't come back.", first.name) : l10n.t("The pods won't come back.");
 }
 
-function isDangerous({ headline, level }: DescribedRisk): boolean {
-  return headline !== undefined || level === 'data';
+function isDanger({ headline, level, losesData }: DescribedRisk): boolean {
+  return headline !== undefined || level === 'data' || losesData;
 }
 
 /** Returns the namespace of a plan's steps, or undefined if there are none or several. */
@@ -95,7 +100,7 @@ export function dialogText(plan: Plan, { news = [], note, known }: TextOptions =
   const risks = drain ? remainingRisks(plan) : plan.risks;
   const opening = sentences(preface, first, drain && verdictText(plan, drain));
   const warnings = [opening, ...extras, ...seriousLines(plan, risks, known, news[0])].filter(Boolean);
-  const others = risks.filter((risk) => risk.level === 'other' && !isDangerous(risk));
+  const others = risks.filter((risk) => risk.level === 'other' && !isDanger(risk));
   const remarks = [...others.map((risk) => riskText(risk, plan, known)), note ?? ''].filter(Boolean);
 
   const { needed, allEffects } = effectLines(plan, known);
@@ -259,9 +264,9 @@ export function isRoutine({ risks, effects }: Plan): boolean {
 
 /** Returns the risks to data and availability, the dangerous ones first. */
 function seriousRisks(risks: readonly DescribedRisk[]): readonly DescribedRisk[] {
-  const others = risks.filter((risk) => risk.level === 'availability' && !isDangerous(risk));
+  const others = risks.filter((risk) => risk.level === 'availability' && !isDanger(risk));
   const isVerdict = ({ code }: DescribedRisk): number => Number(code === 'drain-blocked');
-  return [...risks.filter(isDangerous).sort((a, b) => isVerdict(b) - isVerdict(a)), ...others];
+  return [...risks.filter(isDanger).sort((a, b) => isVerdict(b) - isVerdict(a)), ...others];
 }
 
 /** Returns as much of a list as fits in a dialog, and counts the rest. */

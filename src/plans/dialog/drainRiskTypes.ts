@@ -16,6 +16,7 @@ export const drainRiskTypes = {
   'drain-blocked': defineRisk<Objects & DrainBlocker>({
     meaning: "A [drain](drains.md) can't finish, for example because of a PodDisruptionBudget",
     level: 'availability',
+    losesData: false,
     rank: () => -1,
     headline: blockedHeadline,
     message: (blocker) => sentences(blockedHeadline(blocker), blockerText(blocker)),
@@ -24,6 +25,7 @@ export const drainRiskTypes = {
   'drain-force': defineRisk<Objects>({
     meaning: 'A drain evicts pods without a controller, or whose DaemonSet is gone. kubectl needs `--force`',
     level: 'availability',
+    losesData: false,
     headline: ({ objects: { length } }) =>
       length === 1 ? l10n.t("A pod won't come back.") : l10n.t("{0} pods won't come back.", length),
     message: ({ objects }) =>
@@ -33,6 +35,7 @@ export const drainRiskTypes = {
   'drain-empty-dir': defineRisk<Objects<{ volumes?: Names }>>({
     meaning: 'A drain evicts pods with `emptyDir` volumes. kubectl needs `--delete-emptydir-data`',
     level: 'detail',
+    losesData: false,
     message({ objects }) {
       const pods = objects.map((pod) => `${qualifiedName(pod)} (${pod.volumes?.join(', ')})`);
       return l10n.t('The files in these emptyDir volumes will be lost: {0}.', namesText(pods, Infinity));
@@ -41,6 +44,7 @@ export const drainRiskTypes = {
   'eviction-blocked': defineRisk<Objects & { problem: string }>({
     meaning: "A drain leaves a pod on the node, because its DaemonSet can't be read",
     level: 'availability',
+    losesData: false,
     message: ({ objects, problem }) =>
       l10n.t("{0} can't be evicted now: {1}", objectsText(objects, undefined, true), problem),
   }),

@@ -36,6 +36,7 @@ export const managerRiskTypes = {
     meaning:
       '[Somebody else](plan-reference.md#claims-at-risk) may delete volume claims because of the change',
     level: 'data',
+    losesData: ({ areVolumesRetained }) => !areVolumesRetained,
     rank: ({ areVolumesRetained }) => (areVolumesRetained ? 3 : 0),
     headline: ({ areVolumesRetained }) =>
       areVolumesRetained ? l10n.t('Volume claims may be deleted.') : l10n.t('Volume data may be lost.'),
@@ -50,6 +51,7 @@ export const managerRiskTypes = {
   'unknown-controller': defineRisk<ClaimValues & { actors: Names; isDangerous: boolean }>({
     meaning: 'The controller of a custom resource or finalizer reacts in an unknown way',
     level: ({ isDangerous }) => (isDangerous ? 'data' : 'other'),
+    losesData: ({ isDangerous, areVolumesRetained }) => isDangerous && !areVolumesRetained,
     rank: () => 3,
     headline: ({ actors, isDangerous }) => (isDangerous ? unknownText(actors) : undefined),
     message: (risk) =>
@@ -65,6 +67,7 @@ export const managerRiskTypes = {
     meaning: 'A [manager](plans.md#managers) may undo the change, or fail because of it',
     level: ({ manager, action }) =>
       action === 'replacePods' && manager.type !== 'operator' ? 'detail' : 'other',
+    losesData: false,
     message: managedText,
   }),
 };

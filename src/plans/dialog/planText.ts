@@ -21,13 +21,13 @@ export function hasRisk({ risks }: Pick<Plan, 'risks'>, ...codes: readonly Descr
   return risks.some(({ code }) => codes.includes(code));
 }
 
-export function losesData(plan: Pick<Plan, 'risks'>): boolean {
+export function deletesData(plan: Pick<Plan, 'risks'>): boolean {
   return hasRisk(plan, 'data-loss');
 }
 
-/** Returns whether data will or may be lost, also outside claims. Scripts and agents get this verdict. */
-export function mayLoseData(plan: Pick<Plan, 'risks'>): boolean {
-  return hasRisk(plan, 'data-loss', 'empty-dir', 'container-files', 'data-unmounted', 'host-path');
+/** Returns whether data will or may be lost, or become unreadable. Scripts and agents get this verdict. */
+export function mayLoseData({ risks }: Pick<Plan, 'risks'>): boolean {
+  return risks.some(({ losesData }) => losesData);
 }
 
 export function findRefusal({ risks }: Pick<Plan, 'risks'>): DescribedRisk | undefined {

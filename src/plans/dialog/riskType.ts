@@ -10,6 +10,8 @@ export interface RiskType<Values> {
   /** For docs/risks.md. */
   readonly meaning: string;
   readonly level: RiskLevel | ((values: Values) => RiskLevel);
+  /** True if data will or may be lost, or become unreadable. `plan` then exits with 1. */
+  readonly losesData: boolean | ((values: Values) => boolean);
   /** The risk with the lowest rank gives the title its headline. The default is 0 for data, and else 2. */
   rank?(values: Values): number;
   /** The consequence, for the title. Enter never confirms a risk that has one, or any risk to data. */

@@ -54,6 +54,7 @@ export type Risk = (RiskOf<RiskCode> | Refusal) & { readonly condition?: Conditi
 export type DescribedRisk = Risk &
   Partial<Objects> & {
     readonly level: RiskLevel;
+    readonly losesData: boolean;
     readonly rank: number;
     readonly headline?: string;
     readonly message: string;
@@ -81,13 +82,14 @@ export function describeRisks(risks: readonly Risk[]): readonly DescribedRisk[] 
 
 export function describeRisk(risk: Risk): DescribedRisk {
   const values = { ...risk, ...('objects' in risk && risk.objects && { objects: risk.objects.map(refOf) }) };
-  if (isRefusal(values)) return { ...values, rank: 0 };
+  if (isRefusal(values)) return { ...values, losesData: false, rank: 0 };
   const type = typeOf(values.code);
   const level = levelOf(risk);
   const all = { ...risk };
   const rank = type.rank?.(all) ?? (level === 'data' ? 0 : 2);
   const [headline, brief] = [type.headline?.(all), type.brief?.(all)];
-  const described = { ...values, level, rank, headline, brief, message: type.message(all) };
+  const losesData = typeof type.losesData === 'boolean' ? type.losesData : type.losesData(all);
+  const described = { ...values, level, losesData, rank, headline, brief, message: type.message(all) };
   return { ...described, ...(risk.condition && asConditional(described)) };
 }
 

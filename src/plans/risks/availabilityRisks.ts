@@ -44,7 +44,9 @@ export function* readiness({ availability, rollouts, model }: Forecast): Iterabl
     const members = model.original(set)?.raw.spec?.replicas ?? 0;
     if (ready === 0) {
       const isTemporary = pods.some(({ isReady }) => isReady);
-      yield { code: 'no-ready-pod', kind: set.kind, set: set.name, namespace: set.namespace, isTemporary };
+      const { kind, name, namespace } = set;
+      const isQuorum = members > 1 && votingSystemOf(set) !== undefined;
+      yield { code: 'no-ready-pod', kind, set: name, namespace, isTemporary, isQuorum };
     } else if (ready * 2 <= members && votingSystemOf(set) !== undefined) {
       const peers = votingPeers(model, set).map(({ name }) => name);
       const code = peers.length > 0 && ready * 2 === members ? 'half-ready' : 'majority';

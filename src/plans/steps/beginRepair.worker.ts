@@ -42,16 +42,17 @@ export const beginRepairHandler: StepHandler<BeginRepairStep> = {
   permissions: ({ object }) => [
     permissionOn(object, 'patch', 'ephemeralcontainers'),
     permissionOn(object, 'create', 'exec'),
-    ...endRepairHandler.permissions({ type: 'endRepair', object }),
+    ...endRepairHandler.permissions({ type: 'endRepair', extra: false, object }),
   ],
   kubectl: () => undefined,
   canDeleteData: () => 'indirectly',
   // Every repair ends with a new pod, so the user must know those effects now.
-  simulate: ({ object }, simulation) => endRepairHandler.simulate({ type: 'endRepair', object }, simulation),
+  simulate: ({ object }, simulation) =>
+    endRepairHandler.simulate({ type: 'endRepair', extra: false, object }, simulation),
   async dryRun({ object, container }, api, signal) {
     await addOnce(api, object, container, signal);
     await stopContainers(api, object, signal);
-    await endRepairHandler.dryRun?.({ type: 'endRepair', object }, api, signal);
+    await endRepairHandler.dryRun?.({ type: 'endRepair', extra: false, object }, api, signal);
   },
   run: beginRepair,
 };

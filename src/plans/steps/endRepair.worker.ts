@@ -25,7 +25,8 @@ export const endRepairHandler: StepHandler<EndRepairStep> = {
   permissions: ({ object }) => [permissionOn(object, 'patch'), permissionOn(object, 'delete')],
   kubectl: () => undefined,
   canDeleteData: () => false,
-  simulate: ({ object }, simulation) => deletePodHandler.simulate({ type: 'deletePod', object }, simulation),
+  simulate: ({ object }, simulation) =>
+    deletePodHandler.simulate({ type: 'deletePod', extra: false, object }, simulation),
   async dryRun(step, api, signal) {
     await expire(api, step.object, signal);
     await deletePod(api, step, signal);

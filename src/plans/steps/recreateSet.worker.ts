@@ -113,8 +113,8 @@ async function tryRecreation(
   signal: AbortSignal | undefined,
 ): Promise<object | undefined> {
   if (object.uid === saved.set.uid) {
-    await tryRetention(api, { object, claims: [], keepsPods: true }, signal);
-    await sendDeletion(api, { object, orphan: true }, signal);
+    await tryRetention(api, { extra: 'recreateSets', object, claims: [], keepsPods: true }, signal);
+    await sendDeletion(api, { extra: 'recreateSets', object, orphan: true }, signal);
   }
   const created = await tryCreation(api, object, saved, signal);
   // The server rewrites the sizes of claim templates. A held set gets its template and strategy later.

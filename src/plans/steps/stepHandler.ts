@@ -1,5 +1,6 @@
 import type { Api } from '../../kube/api/api.ts';
 import type { Permission, RawObject } from '../../kube/api/types.ts';
+import type { Extra } from '../dialog/extrasText.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
 import type { SavedSet } from '../model/savedSet.ts';
@@ -9,6 +10,11 @@ import type { KubectlCommand } from './helpers/kubectl.ts';
 export interface BaseStep {
   readonly type: string;
   readonly object: StepObject;
+  /**
+   * How the step goes beyond what kubectl does for the same request, or false if the user has asked for it.
+   * The dialog states an extra first, and Enter doesn't confirm it.
+   */
+  readonly extra: Extra['type'] | false;
   /** After a step has failed, only the steps of other groups run. */
   readonly group?: string;
   /** What the server has changed beyond the step in its dry run, as a merge patch. */

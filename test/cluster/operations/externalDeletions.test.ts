@@ -3,7 +3,7 @@ import { after, suite, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { losesData, findRefusal } from '../../../src/plans/dialog/planText.ts';
+import { deletesData, findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { startWebhook } from '../../support/admission.ts';
 import { claimsIn, expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -63,7 +63,7 @@ async function assertLoses(here: Scenario, operation: Operation, claims: readonl
   );
   const plan = await perform(worker, operation);
   assert.deepEqual(atRisk(plan), claims);
-  assert.deepEqual([keptNames(plan), losesData(plan)], [[], false]);
+  assert.deepEqual([keptNames(plan), deletesData(plan)], [[], false]);
   assert.equal(riskOf(plan, 'claims-at-risk').headline, 'Volume data may be lost.');
   for (const volume of volumes) await here.gone('pv', volume);
   for (const { metadata } of others) assert.equal(await here.uid('pvc', metadata.name), metadata.uid);

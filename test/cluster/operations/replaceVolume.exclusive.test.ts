@@ -11,7 +11,7 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import { shellRequests } from '../../../src/features/shell/protocol.ts';
 import type { Json } from '../../../src/kube/api/types.ts';
 import type { OperationOf } from '../../../src/operations/operation.ts';
-import { losesData, findRefusal } from '../../../src/plans/dialog/planText.ts';
+import { deletesData, findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { summarizePlan } from '../../../src/plans/dialog/dialogText.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
@@ -375,7 +375,7 @@ describe('Replace Volume', { concurrency: true }, () => {
     });
     t.after(() => blind.dispose());
     const { context } = await blind.client.request(stateRequests.where);
-    assert.ok(losesData(await planOf(blind, replacing({ ...set, context }))));
+    assert.ok(deletesData(await planOf(blind, replacing({ ...set, context }))));
   });
 
   test("Measure Volume Usage names a next step for a pod that doesn't run", async () => {

@@ -78,9 +78,9 @@ describe('operations on a StatefulSet', { concurrency: 4 }, () => {
       cluster.must(['-n', namespace.name, 'get', 'pod/db-0', '-o', 'jsonpath={.metadata.uid}']);
     const uid = await pod();
     const object = { ...types.Pod, namespace: namespace.name, name: 'db-0', uid };
-    const steps = [{ type: 'deletePod', object, after: { ...set, ...types.StatefulSet } } as const].map(
-      plannedStep,
-    );
+    const steps = [
+      { type: 'deletePod', extra: false, object, after: { ...set, ...types.StatefulSet } } as const,
+    ].map(plannedStep);
     const operation = { type: 'unblock', set } as const;
     await runSteps(client, { ...(await planWith(client, operation)), steps, risks: [] });
     assert.equal(await pod(), uid);

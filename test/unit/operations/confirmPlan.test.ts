@@ -251,7 +251,7 @@ test('requires the name again for a changed plan', async () => {
 });
 
 const twoPods = planWith({
-  steps: ['db-0', 'db-1'].map((name) => ({ type: 'deletePod', object: podObject(name) })),
+  steps: ['db-0', 'db-1'].map((name) => ({ type: 'deletePod', extra: false, object: podObject(name) })),
 });
 const failure: Failure = { object: podObject('db-1'), error: { code: 'conflict', message: 'Replaced.' } };
 const results = [{ done: 1, failures: [failure] }];

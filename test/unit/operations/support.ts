@@ -26,7 +26,7 @@ const findNews = () => [];
 
 /** Returns a plan that deletes pod db-0, unless `fields` has other steps. */
 export function planWith({
-  steps = [{ type: 'deletePod', object: podObject('db-0') }],
+  steps = [{ type: 'deletePod', extra: false, object: podObject('db-0') }],
   ...fields
 }: Partial<Omit<Plan, 'steps'>> & { readonly steps?: readonly Step[] } = {}): RunnablePlan {
   return {

@@ -38,7 +38,12 @@ function fakeReplacement(afterEach: () => void = () => undefined) {
 describe('after a failed step', () => {
   const deletions = (...groups: readonly (string | undefined)[]) =>
     planWith({
-      steps: groups.map((group, i) => ({ type: 'deletePod', object: ref('Pod', `p${i}`), group })),
+      steps: groups.map((group, i) => ({
+        type: 'deletePod',
+        extra: false,
+        object: ref('Pod', `p${i}`),
+        group,
+      })),
     });
   const lostConnection = new UserError({ code: 'unreachable', message: 'Lost.' });
 
@@ -154,14 +159,18 @@ describe('after a slow step, a claim that is being deleted by now stops', () => 
     'a re-creation, if a later step removes its pod': (api) =>
       api.plan(editing(api, { serviceName: 'other', replicas: 1 })),
     'the repair of its pod': async () =>
-      planWith({ steps: [{ type: 'beginRepair', object: ref('Pod', 'db-1'), check: container, container }] }),
+      planWith({
+        steps: [
+          { type: 'beginRepair', extra: false, object: ref('Pod', 'db-1'), check: container, container },
+        ],
+      }),
   };
   for (const [title, makePlan] of Object.entries(plans)) {
     test(title, async () => {
       const api = apiWithSet();
       api.put('ConfigMap', 'slow');
       const plan = await makePlan(api);
-      const slowStep: Step = { type: 'patch', object: ref('ConfigMap', 'slow'), patch: {} };
+      const slowStep: Step = { type: 'patch', extra: false, object: ref('ConfigMap', 'slow'), patch: {} };
       api.beforeFirst('PATCH', () => {
         api.pass(60_000);
         api.put('Claim', 'data-db-1', terminating);

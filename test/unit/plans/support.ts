@@ -75,7 +75,7 @@ export function statefulSet({
 type Change = (set: SimulatedObject) => Step;
 
 export function patch(spec: object): Change {
-  return (set) => ({ type: 'patch', object: stepObject(set), patch: { spec } });
+  return (set) => ({ type: 'patch', extra: false, object: stepObject(set), patch: { spec } });
 }
 
 export const scale = (replicas: number): Change => patch({ replicas });
@@ -84,7 +84,7 @@ export const restart = patch({
   template: { metadata: { annotations: { 'kubectl.kubernetes.io/restartedAt': 'now' } } },
 });
 
-export const remove: Change = (set) => ({ type: 'delete', object: stepObject(set) });
+export const remove: Change = (set) => ({ type: 'delete', extra: false, object: stepObject(set) });
 
 /** Predicts a change of the first item. */
 export function predicted(

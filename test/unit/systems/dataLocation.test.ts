@@ -583,7 +583,12 @@ describe('the linter and the plan read ConfigMaps', () => {
     const storage = (path: string, more = '') => ({ 'v.hcl': `storage "raft" { path = "${path}" } ${more}` });
     const settings = item('ConfigMap', 'files', {}, { data: storage('/db') });
     const risksOf = (data: object) =>
-      dataRisks([...world(vault), settings], () => ({ type: 'patch', object: settings, patch: { data } }));
+      dataRisks([...world(vault), settings], () => ({
+        type: 'patch',
+        extra: false,
+        object: settings,
+        patch: { data },
+      }));
     assert.equal(risksOf(storage('/db/raft')), 'data-unmounted?');
     assert.equal(risksOf(storage('/db', 'ui = true')), '');
   });
@@ -601,7 +606,12 @@ describe('the linter and the plan read ConfigMaps', () => {
   test('the data that a pod has now is where the old ConfigMap put it', () => {
     const settings = item('ConfigMap', 'files', {}, { data: { TZ: 'UTC' } });
     const [set, ...others] = world(postgres);
-    const move = { type: 'patch', object: settings, patch: { data: { PGDATA: '/db/pg' } } } as const;
+    const move = {
+      type: 'patch',
+      extra: false,
+      object: settings,
+      patch: { data: { PGDATA: '/db/pg' } },
+    } as const;
     const { risks } = predicted([set, settings, ...others], () => [move, restart(set)]);
     assert.ok(risks.some(({ code }) => code === 'container-files'));
   });
@@ -957,6 +967,7 @@ describe('a changed template', () => {
     const risksOf = (server: object, key: string) =>
       dataRisks([settings, ...world(server)], () => ({
         type: 'patch',
+        extra: false,
         object: settings,
         patch: { data: { [key]: '/new' } },
       }));

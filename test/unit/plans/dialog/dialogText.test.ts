@@ -93,7 +93,7 @@ test('keeps all short warnings, and a rollout, before it has remarks', () => {
 test('an extra hides only its own claim, and a deleted namespace has more than is listed', () => {
   const own = { ...deletion('data'), kind: 'PersistentVolumeClaim' };
   const plan = planWith({
-    steps: [{ type: 'deleteClaim', object: { ...podObject('data'), kind: own.kind }, set }],
+    steps: [{ type: 'deleteClaim', extra: false, object: { ...podObject('data'), kind: own.kind }, set }],
     extras: [{ type: 'deleteClaims', names: ['data'] }],
     effects: [own, { ...own, namespace: 'blog' }],
   });
@@ -119,7 +119,7 @@ test('fits hundreds of risks with hostile names, and keeps the cluster and the w
   const long = 'x\n'.repeat(5_000);
   const many = Array.from({ length: 300 }, (_, i) => `${i}${long}`);
   const plan = planWith({
-    steps: [{ type: 'deletePod', object: { ...podObject(long), namespace: long } }],
+    steps: [{ type: 'deletePod', extra: false, object: { ...podObject(long), namespace: long } }],
     effects: many.map(deletion),
     risks: [
       ...many.map((text) => risk('availability', 'lint', text)),

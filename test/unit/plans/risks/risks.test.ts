@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { losesData } from '../../../../src/plans/dialog/planText.ts';
+import { deletesData } from '../../../../src/plans/dialog/planText.ts';
 import { summarizePlan } from '../../../../src/plans/dialog/dialogText.ts';
 import { node } from '../../state/support.ts';
 import {
@@ -106,7 +106,7 @@ test("warns if a cluster-scoped object may own data that can't be listed", () =>
   assert.deepEqual(codesOf(predicted([definition], remove)), []);
   for (const resource of ['backups', 'example.com/v1', 'namespaces', 'persistentvolumeclaims']) {
     const unchecked = [{ resource, namespace: undefined }];
-    assert.ok(losesData(predicted([definition], remove, { unchecked })), resource);
+    assert.ok(deletesData(predicted([definition], remove, { unchecked })), resource);
   }
 });
 

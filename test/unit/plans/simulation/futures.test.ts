@@ -75,7 +75,7 @@ function updating(pods: readonly string[], spec: object = {}, podSpec: object = 
 }
 
 const deletePod = (name: string) => () =>
-  ({ type: 'deletePod', object: stepObject(item('Pod', name)) }) as const;
+  ({ type: 'deletePod', extra: false, object: stepObject(item('Pod', name)) }) as const;
 
 function dialogOf(
   items: readonly [SimulatedObject, ...SimulatedObject[]],
@@ -246,7 +246,7 @@ test('a pod that a full quota rejects may return when a finalizer has let anothe
     { spec: { hard: { 'count/pods': '2' } }, status: { used: { 'count/pods': '3' } } },
   );
   const steps = ['db-0', 'db-2'].map(
-    (name) => ({ type: 'deletePod', object: stepObject(item('Pod', name)) }) as const,
+    (name) => ({ type: 'deletePod', extra: false, object: stepObject(item('Pod', name)) }) as const,
   );
   const effect = predicted([set, ...items, quota], () => steps).effects.find(({ name }) => name === 'db-0');
   assert.deepEqual(

@@ -74,7 +74,7 @@ test('turning off maxSurge waits for nothing, even if the nodes with pending pod
 test("a pending pod's successor doesn't start either while the old pod stays", () => {
   const items = stuckSurge(PENDING_PODS + 2, NO_ROOM);
   const object = stepObject(items.find(({ name }) => name === 'new-n0') ?? assert.fail());
-  const { effects } = predicted(items, () => ({ type: 'deletePod', object }));
+  const { effects } = predicted(items, () => ({ type: 'deletePod', extra: false, object }));
   assert.deepEqual(
     effects.filter(({ name, isDelayed }) => name.startsWith('old-') && !isDelayed),
     [],
@@ -84,7 +84,7 @@ test("a pending pod's successor doesn't start either while the old pod stays", (
 test('a delayed effect has no obstacle that has healed by then', () => {
   const items = stuckSurge(PENDING_PODS + 2, '0/9 nodes are available: 1 Insufficient cpu.');
   const object = stepObject(items.find(({ name }) => name === 'old-n6') ?? assert.fail());
-  const delayed = predicted(items, () => ({ type: 'deletePod', object })).effects.filter(
+  const delayed = predicted(items, () => ({ type: 'deletePod', extra: false, object })).effects.filter(
     ({ isDelayed }) => isDelayed,
   );
   assert.ok(delayed.length > 0);

@@ -23,7 +23,7 @@ function apiAfterCheck(exitCode: number): FakeApi {
 
 function repair(api: FakeApi, report: (message: string) => void = () => undefined) {
   const containers = { check: { name: 'check' }, container: { name: 'repair' } };
-  const step = { type: 'beginRepair', object: ref('Pod', 'db-1'), ...containers } as const;
+  const step = { type: 'beginRepair', extra: false, object: ref('Pod', 'db-1'), ...containers } as const;
   return api.during(beginRepairHandler.run(step, api.runner(), report));
 }
 

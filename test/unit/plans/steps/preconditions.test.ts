@@ -11,9 +11,10 @@ const run = (api: FakeApi, step: Step) =>
 const set = { ...db, generation: 1 };
 const pod = ref('Pod', 'db-1');
 const claim = ref('Claim', 'data-db-1');
-const scale: Step = { type: 'patch', object: set, patch: { spec: { replicas: 1 } } };
+const scale: Step = { type: 'patch', extra: false, object: set, patch: { spec: { replicas: 1 } } };
 const apply: Step = {
   type: 'apply',
+  extra: false,
   object: set,
   manifest: { ...db, text: '{"spec": {"replicas": 1}}' },
   isKindNew: false,
@@ -26,12 +27,12 @@ describe('leaves a successor with the same name alone', () => {
   for (const [type, step] of [
     ['StatefulSet', scale],
     ['StatefulSet', apply],
-    ['StatefulSet', { type: 'delete', object: db }],
-    ['StatefulSet', { type: 'retainClaims', object: set, claims: [] }],
-    ['Claim', { type: 'deleteClaim', object: claim, set }],
-    ['Claim', { type: 'growClaim', object: claim, size: '2Gi', isMounted: true }],
-    ['Pod', { type: 'deletePod', object: pod }],
-    ['Pod', { type: 'endRepair', object: pod }],
+    ['StatefulSet', { type: 'delete', extra: false, object: db }],
+    ['StatefulSet', { type: 'retainClaims', extra: false, object: set, claims: [] }],
+    ['Claim', { type: 'deleteClaim', extra: false, object: claim, set }],
+    ['Claim', { type: 'growClaim', extra: false, object: claim, size: '2Gi', isMounted: true }],
+    ['Pod', { type: 'deletePod', extra: false, object: pod }],
+    ['Pod', { type: 'endRepair', extra: false, object: pod }],
   ] as const) {
     test(step.type, async () => {
       const api = apiWithSet();
@@ -62,15 +63,16 @@ test('a pod that becomes ready between the read and its deletion is kept', async
   const api = apiWithSet();
   api.put('Pod', 'db-1', readiness(false));
   api.beforeFirst('DELETE', () => api.put('Pod', 'db-1', readiness(true)));
-  await run(api, { type: 'deletePod', object: pod, after: set });
+  await run(api, { type: 'deletePod', extra: false, object: pod, after: set });
   assert.deepEqual(api.writes, []);
 });
 
 describe('waits until the controller has seen the set', () => {
   const steps: readonly Step[] = [
-    { type: 'deletePod', object: pod, after: set },
+    { type: 'deletePod', extra: false, object: pod, after: set },
     {
       type: 'editSet',
+      extra: false,
       object: { ...db, uid: undefined },
       patch: { spec: { replicas: 3 } },
       before: {},
@@ -94,7 +96,7 @@ describe('waits until the controller has seen the set', () => {
 });
 
 describe('detaching claims', () => {
-  const step: Step = { type: 'retainClaims', object: { ...db, generation: 1 }, claims: [] };
+  const step: Step = { type: 'retainClaims', extra: false, object: { ...db, generation: 1 }, claims: [] };
   const deletesClaims = { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } };
 
   test('sets the policy to Retain, and removes the set and its pods as owners', async () => {

@@ -5,7 +5,14 @@ import { apiWithSet, crashing, db, type FakeApi, ownedBy, readiness, ref } from 
 
 /** Returns the pod that the replacement of db-1 waits for, if that was failing when it was planned. */
 function findAwaited(api: FakeApi) {
-  const step = { type: 'replacePod', object: ref('Pod', 'db-1'), set: db, pods: 2, isFailing: true } as const;
+  const step = {
+    type: 'replacePod',
+    extra: false,
+    object: ref('Pod', 'db-1'),
+    set: db,
+    pods: 2,
+    isFailing: true,
+  } as const;
   return replacePodHandler.findAwaited?.(step, api.runner());
 }
 
@@ -44,6 +51,7 @@ test("a pod of a DaemonSet waits until the set's status has all pods ready", asy
   const api = apiWithSet();
   const step = {
     type: 'replacePod',
+    extra: false,
     object: ref('Pod', 'agent-a'),
     set: ref('DaemonSet', 'agent'),
     pods: 3,

@@ -44,8 +44,8 @@ export async function printPlan(options: Options): Promise<boolean> {
 }
 
 /**
- * Returns whether a plan may lose data or is refused, or is a drain that can't finish, costs a quorum, or ends
- * a pod for good.
+ * Returns whether a plan may lose data or is refused, or is a drain that can't finish, costs a quorum, or
+ * ends a pod for good.
  */
 export function shouldStop(plan: Plan): boolean {
   if (mayLoseData(plan) || findRefusal(plan)) return true;

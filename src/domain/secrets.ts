@@ -17,3 +17,13 @@ export const secretCreators: readonly Field[] = [
   ['VaultStaticSecret', ['spec', 'destination', 'name']],
   ['OnePasswordItem', ['metadata', 'name']],
 ];
+
+/** Returns the names of the Secrets that a custom resource, which is given as JSON, may ask an operator for. */
+export function secretsCreatedBy(kind: string, resource: unknown): readonly string[] {
+  const fieldOf = (value: unknown, field: string): unknown =>
+    (value as Record<string, unknown> | null)?.[field];
+  return secretCreators
+    .filter(([creator]) => creator === kind)
+    .map(([, path]) => path.reduce(fieldOf, resource))
+    .filter((name) => typeof name === 'string');
+}

@@ -1,6 +1,7 @@
 import type { ErrorData } from '../base/errors.ts';
 import type { Permission } from '../kube/api/types.ts';
 import type { Extra } from './dialog/extrasText.ts';
+import type { NewSetData } from './dialog/metDataText.ts';
 import type { DescribedRisk } from './dialog/riskTypes.ts';
 import type { ApplyOutcome } from './model/applyOutcome.ts';
 import type { FieldChange } from './model/changeText.ts';
@@ -45,6 +46,7 @@ export interface Plan {
   readonly kept: readonly ObjectRef[];
   /** The objects that the steps leave out on purpose. Others may delete those that aren't in `kept`. */
   readonly skipped?: readonly ObjectRef[];
+  readonly newSets?: readonly NewSetData[];
   readonly availability: readonly Availability[];
   readonly permissions: readonly Permission[];
   /** Empty if kubectl can't do the same safely. */

@@ -122,6 +122,8 @@ export interface BitnamiImage extends Pick<ImageTraits, 'unsupportedNames' | 'fo
   readonly heap?: HeapSetting;
   /** True if variables always show whether members join. Otherwise, the chart's scripts can join them. */
   readonly joinsByVariables?: true;
+  /** The files that other images need in the data directory, and that this one keeps elsewhere. */
+  readonly filesOutsideData?: readonly string[];
 }
 
 export interface NonRootUser {
@@ -181,6 +183,23 @@ export interface DataDefinition {
   readonly upgradesStepwise?: true;
   /** Set if no release line can use the data of another. The program that converts it. */
   readonly upgradeTool?: string;
+  /** Returns whether a version reads the data of the newer patches of its series. */
+  readonly readsNewerPatches?: (version: readonly number[]) => boolean;
+  /** True if a server refuses the data of another series without changing it. */
+  readonly refusesOtherSeries?: true;
+  /** True if indexes depend on the release of the C library, and so on that of the base system. */
+  readonly sortsWithCLibrary?: true;
+  /** The settings that the data remembers, apart from passwords. */
+  readonly lastingSettings?: readonly LastingSetting[];
+}
+
+export interface LastingSetting {
+  /** Variables, and options such as `--appendonly`, which can also be keys in files. Earlier ones win. */
+  readonly names: readonly string[];
+  /** True if only the first start reads it. Otherwise, another value hides the data or stops the server. */
+  readonly isReadOnce?: true;
+  /** Without a default, it is safe to add or remove a setting that each start reads. */
+  readonly byDefault?: (container: Container) => string;
 }
 
 /** A program that works on the files of a stopped server. */

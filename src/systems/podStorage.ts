@@ -1,6 +1,7 @@
 import { memo } from '../base/memo.ts';
-import { importVariables, type ReadConfigMap, readFiles } from './configMaps.ts';
+import { type Files, importVariables, type ReadConfigMap, readFiles } from './configMaps.ts';
 import {
+  type Container,
   expansionFor,
   type Fields,
   fieldsOf,
@@ -19,6 +20,9 @@ import { type Configuration, parseServerSettings, type Setting } from './serverS
 export interface ContainerStorage {
   readonly name: string;
   readonly image: string;
+  /** What it runs, with the variables and files that it gets from ConfigMaps. */
+  readonly start: Container;
+  readonly files: Files;
   readonly mounts: readonly Mount[];
   /** The settings whose values are absolute paths. */
   readonly paths: readonly Setting[];
@@ -106,6 +110,8 @@ function describe(
   return {
     name,
     image: start.image,
+    start,
+    files,
     mounts,
     paths,
     isServer,

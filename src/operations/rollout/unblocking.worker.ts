@@ -12,7 +12,6 @@ import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { trySteps } from '../../plans/preflight/trySteps.worker.ts';
 import type { Rollout } from '../../plans/simulation/rollout.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
-import { isEarlierVolume } from '../../state/causes/volumeMismatches.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
 
@@ -75,7 +74,7 @@ async function unblock(
   }
   if ((await trySteps(snapshot, steps)).risks?.some(isRefusal))
     return { steps: [], risks: [{ code: 'not-unblocked', objects: steps.map(({ object }) => object) }] };
-  const risks = claims.length > 0 ? [await replacedClaimsRisk(snapshot, claims)] : [];
+  const risks: Risk[] = claims.length > 0 ? [{ code: 'unbound-claims' }] : [];
   if (!replaced && lowestBroken.some((pod) => returnsOutdated(snapshot, rollout, pod)))
     return { steps, risks: [...risks, { code: 'returns-outdated', objects: lowestBroken }] };
   if (!replaced) return combined([{ steps, risks }, recoveryHint(snapshot, outdated, 'unblock')]);
@@ -83,21 +82,6 @@ async function unblock(
   if (blockers.length > 0)
     risks.push({ code: 'more-blockers', pod: replaced.name, objects: blockers.map(refOf) });
   return { steps, risks };
-}
-
-/** Unbound claims have no data, but may be waiting for volumes that do. */
-async function replacedClaimsRisk(snapshot: Snapshot, claims: readonly SimulatedObject[]): Promise<Risk> {
-  const isEarlier = (volume: SimulatedObject, claim: SimulatedObject): boolean =>
-    isEarlierVolume(volume.raw, claim.raw);
-  const keep = (volume: SimulatedObject): boolean => claims.some((claim) => isEarlier(volume, claim));
-  const volumes = (await snapshot.listIfAllowed(types.Volume, undefined, keep)) ?? [];
-  if (volumes.length === 0) return { code: 'unbound-claims' };
-  const waiting = claims.filter((claim) => volumes.some((volume) => isEarlier(volume, claim)));
-  return {
-    code: 'earlier-volume',
-    claims: waiting.map(({ name }) => name),
-    volumes: volumes.map(({ name }) => name),
-  };
 }
 
 /**

@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import type { Basis } from '../../systems/dataLocation.ts';
-import type { VersionChange } from '../../systems/versionChange.ts';
 import { namesText, objectsText } from '../model/changeText.ts';
 import { defineRisk, type Names, type Objects, sentences } from './riskType.ts';
 
@@ -13,14 +12,6 @@ interface Loss extends Objects {
 interface Retention {
   readonly name: string;
   readonly policy: 'whenScaled' | 'whenDeleted' | 'revertedGrowth' | 'Delete' | 'Recycle';
-}
-
-interface NewVersion extends Omit<VersionChange, 'facts'> {
-  readonly namespace: string | undefined;
-  readonly set: string;
-  readonly title: string;
-  readonly upgradeTool: string | undefined;
-  readonly suggestsHold: boolean;
 }
 
 export const dataRiskTypes = {
@@ -214,17 +205,6 @@ export const dataRiskTypes = {
             name,
           ),
   }),
-  'password-regenerated': defineRisk<{ namespace: string | undefined; name: string }>({
-    meaning: 'A password is [generated](manifests.md#passwords) for volumes that already exist',
-    level: 'data',
-    losesData: true,
-    headline: () => l10n.t('The new password may not open the existing data.'),
-    message: ({ name }) =>
-      l10n.t(
-        'The volumes already exist. If they have data, first restore Secret {0} with its old password.',
-        name,
-      ),
-  }),
   'password-empty': defineRisk<{ namespace: string | undefined; name: string; key: string }>({
     meaning: 'A key that _Apply Manifest_ would [generate](manifests.md#passwords) exists, but is empty',
     level: 'other',
@@ -235,65 +215,6 @@ export const dataRiskTypes = {
         'Key "{1}" of Secret {0} is empty, so anyone may be able to log in. To generate a value, remove the key, apply again, and restart the pods.',
         name,
         key,
-      ),
-  }),
-  'first-password': defineRisk<{ title: string; kind: string; name: string; isChanged: boolean }>({
-    meaning: 'A password that a system reads only at its first start meets existing data',
-    level: 'availability',
-    losesData: ({ isChanged }) => isChanged,
-    // Unlike an outage during a rollout, this lasts.
-    rank: () => 1,
-    headline: ({ title, isChanged }) => (isChanged ? l10n.t('Logins to {0} may fail.', title) : undefined),
-    message: ({ title, kind, name, isChanged }) =>
-      isChanged
-        ? l10n.t(
-            'The new password in {1} {2} applies only to empty volumes. Keep the old one until you have changed it in {0}, too.',
-            title,
-            kind,
-            name,
-          )
-        : l10n.t(
-            'The {0} data in the existing volumes keeps its first password. Logins fail if {1} {2} has another one.',
-            title,
-            kind,
-            name,
-          ),
-  }),
-  'database-version': defineRisk<NewVersion>({
-    meaning: 'The data of a known system meets another [release series](systems.md#versions)',
-    level: 'data',
-    losesData: true,
-    headline: versionHeadline,
-    message: (change) => sentences(versionHeadline(change), versionAdvice(change)),
-  }),
-  'new-name': defineRisk<{ namespace: string | undefined; set: string; claims: Names; services: Names }>({
-    meaning: 'A new StatefulSet starts empty, while its selector matches the claims or pods of another name',
-    level: 'data',
-    losesData: true,
-    headline: ({ set }) => l10n.t('{0} starts without the existing data.', set),
-    message: ({ set, claims, services }) =>
-      sentences(
-        l10n.t('{0} starts without the existing data.', set),
-        l10n.t(
-          'The data stays in {0}, because claims are named after their StatefulSet.',
-          namesText(claims, 3),
-        ),
-        services.length === 1 &&
-          l10n.t('Service {0} will reach both the old and the empty pods.', namesText(services)),
-        services.length > 1 &&
-          l10n.t('Services {0} will reach both the old and the empty pods.', namesText(services, 3)),
-      ),
-  }),
-  'earlier-volume': defineRisk<{ claims: Names; volumes: Names }>({
-    meaning: 'A pending claim gets another storage class, although its earlier volume is Released',
-    level: 'data',
-    losesData: true,
-    headline: () => l10n.t('The earlier data stays behind.'),
-    message: ({ claims, volumes }) =>
-      l10n.t(
-        'The earlier data of {0} stays behind in {1} (Released), and the pods start empty. To use it, keep the storage class, and remove the uid from the claimRef there.',
-        namesText(claims, 3),
-        namesText(volumes, 3),
       ),
   }),
   'data-unmounted': defineRisk<{ pods: Names; volumes: Names; isCertain: boolean }>({
@@ -325,28 +246,6 @@ export const dataRiskTypes = {
 function volumesText(claims: readonly { readonly volume?: string }[]): string {
   const names = claims.flatMap(({ volume }) => volume ?? []);
   return namesText(names, 3);
-}
-
-function versionHeadline({ set, title, from, to, isUpgrade }: NewVersion): string {
-  return isUpgrade
-    ? l10n.t('This upgrades {0} from {1} {2} to {3}.', set, title, from, to)
-    : l10n.t('This downgrades {0} from {1} {2} to {3}.', set, title, from, to);
-}
-
-function versionAdvice({ title, from, to, isUpgrade, upgradeTool, suggestsHold }: NewVersion): string {
-  if (!isUpgrade)
-    return l10n.t('{0} {1} may not read the data if {2} has changed it. Back it up first.', title, to, from);
-  if (upgradeTool !== undefined)
-    return l10n.t(
-      "{0} {1} can't use the existing data: a new major version needs a dump or {2}. Back up the data first.",
-      title,
-      to,
-      upgradeTool,
-    );
-  return sentences(
-    l10n.t('Back up the data first, because {0} {1} may not read it afterward.', title, from),
-    suggestsHold && l10n.t('To try one pod as a canary, use Hold Rollout before this change.'),
-  );
 }
 
 function lossText(loss: Loss): string {

@@ -7,6 +7,7 @@ import type { Plan } from '../plan.ts';
 import { evictionText, remainingRisks, verdictText } from './drainText.ts';
 import { clauseSentences, effectClauses, isAmong, type Known, podsReturn } from './effectsText.ts';
 import { extraLines } from './extrasText.ts';
+import { newSetsText } from './metDataText.ts';
 import { availabilityLines, hasRisk } from './planText.ts';
 import { sentences } from './riskType.ts';
 import type { DescribedRisk } from './riskTypes.ts';
@@ -112,12 +113,23 @@ export function dialogText(plan: Plan, { news = [], note, known }: TextOptions =
   const room = MAX_LINES - shownSerious.length - shownRemarks.length;
 
   const position = needed.length === 1 && !preface && startsWithChange(plan) ? 1 : 0;
-  const lines = [...allEffects.slice(0, room).toSpliced(position, 0, ...shownSerious), ...shownRemarks];
+  const shownEffects = withEnding(allEffects.slice(0, room), dataText(plan));
+  const lines = [...shownEffects.toSpliced(position, 0, ...shownSerious), ...shownRemarks];
   const shown = lines.map((line) => shortened(line, MAX_LINE_LENGTH));
   const hiddenRisks = serious.length + remarks.length - shownSerious.length - shownRemarks.length;
   const isComplete = needed.length <= room && lines.every(({ length }) => length <= MAX_LINE_LENGTH);
   if (hiddenRisks === 0 && isComplete) return shown;
   return [...shown.slice(0, -1), `${sentence(shown.at(-1) ?? '')} ${moreText(hiddenRisks)}`];
+}
+
+/** Says which data the pods meet, if that is no reason for a warning. */
+function dataText({ newSets = [], risks }: Plan): string {
+  const notes = risks.filter(({ level }) => level === 'note').map(({ message }) => message);
+  return sentences(newSetsText(newSets), ...notes);
+}
+
+function withEnding(lines: readonly string[], ending: string): readonly string[] {
+  return ending ? [...lines.slice(0, -1), sentences(lines.at(-1), ending)] : lines;
 }
 
 /** Returns the lines about the effects: those that are needed, and all that may fill the room. */
@@ -253,13 +265,14 @@ export function summarizePlan(plan: Plan): readonly (readonly string[])[] {
     risks('data'),
     [...risks('availability'), ...readinessLines(plan)],
     [...extraLines(plan.extras, podsReturn(plan)), ...clauseSentences([...effects, ...kept], 0)],
-    risks('other'),
+    [...risks('other'), dataText(plan)].filter(Boolean),
   ].filter((lines) => lines.length > 0);
 }
 
-/** Returns whether a plan deletes nothing for good, and its dialog names no risk. */
+/** Returns whether a plan deletes nothing for good, and its dialog has no warning. */
 export function isRoutine({ risks, effects }: Plan): boolean {
-  return risks.every(({ level }) => level === 'detail') && effects.every(({ action }) => action !== 'delete');
+  const isCalm = risks.every(({ level }) => level === 'note' || level === 'detail');
+  return isCalm && effects.every(({ action }) => action !== 'delete');
 }
 
 /** Returns the risks to data and availability, the dangerous ones first. */

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { namesText } from '../model/changeText.ts';
+import type { ExtraType } from '../model/extra.ts';
 
 /** Writes beyond the kubectl equivalent of an operation. The dialog never leaves them out. */
 export interface Extra {
-  readonly type: keyof typeof sentences;
+  readonly type: ExtraType;
   /** The names of the objects of its steps. */
   readonly names: readonly string[];
 }

@@ -1,7 +1,10 @@
 import type { ObjectRef } from '../model/refs.ts';
 
-/** In the order of the dialog. A plan with a `refusal` can't run. Only Show Plan has a `detail`. */
-export const riskLevels = ['refusal', 'data', 'availability', 'other', 'detail'] as const;
+/**
+ * In the order of the dialog. A plan with a `refusal` can't run. A `note` is calm, but always in the dialog.
+ * Only Show Plan has a `detail`.
+ */
+export const riskLevels = ['refusal', 'data', 'availability', 'other', 'note', 'detail'] as const;
 
 export type RiskLevel = (typeof riskLevels)[number];
 

@@ -5,6 +5,7 @@ import { availabilityRiskTypes } from './availabilityRiskTypes.ts';
 import { dataRiskTypes } from './dataRiskTypes.ts';
 import { drainRiskTypes } from './drainRiskTypes.ts';
 import { managerRiskTypes } from './managerRiskTypes.ts';
+import { metDataRiskTypes } from './metDataRiskTypes.ts';
 import { otherRiskTypes } from './otherRiskTypes.ts';
 import { type Objects, type RiskLevel, riskLevels, type RiskType } from './riskType.ts';
 import { stepRiskTypes } from './stepRiskTypes.ts';
@@ -12,6 +13,7 @@ import { stepRiskTypes } from './stepRiskTypes.ts';
 /** All kinds of risk, by their stable code. `npm run generate` writes them to docs/risks.md. */
 export const riskTypes = {
   ...dataRiskTypes,
+  ...metDataRiskTypes,
   ...availabilityRiskTypes,
   ...drainRiskTypes,
   ...managerRiskTypes,

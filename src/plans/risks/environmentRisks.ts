@@ -1,16 +1,19 @@
 import { findPodReferences } from '../../state/needs/references.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import type { SetItem } from '../model/item.ts';
-import { findIgnoredPasswords } from './passwordRisks.ts';
+import { findMetData } from './metData/metData.ts';
+import { differencesOf } from './metDataRisks.ts';
 import type { Forecast } from './prediction.ts';
 
 /** The kubelet reads variables and mounts with a `subPath` only when a container starts. */
 export function* staleEnvironment(forecast: Forecast): Iterable<Risk> {
   const { effects, model } = forecast;
-  const passwords = [...findIgnoredPasswords(forecast)];
+  const lasting = findMetData(forecast).flatMap((data) =>
+    differencesOf(data).flatMap((one) => ('source' in one ? { set: data.set, source: one.source } : [])),
+  );
   for (const { kind, namespace, name, changes = [], action } of effects) {
-    // A restart doesn't change these passwords in the database, and locks out the clients that read them.
-    const ignoredKeys: readonly unknown[] = passwords
+    // A restart doesn't change these values in the database, and locks out the clients that read them.
+    const ignoredKeys: readonly unknown[] = lasting
       .filter(
         ({ set, source }) => set.namespace === namespace && source?.kind === kind && source.name === name,
       )

@@ -15,7 +15,6 @@ import { type ClusterState, isUnchecked, type Model, reclaimPolicyOf, volumeOf }
 import type { ObjectRef } from '../model/refs.ts';
 import { isTemplateClaim } from '../model/sets.ts';
 import type { Future } from '../simulation/future.ts';
-import { firstStartKeys } from './passwordRisks.ts';
 
 // A generated password exists only in the cluster, so it has to live as long as the data that it opens.
 
@@ -35,25 +34,6 @@ export function claimsOpenedBy({ items }: ClusterState, set: SetItem): readonly 
         workloadUsesClaim(set.name, spec, claim.name) ||
         selects(spec.selector, claim),
     );
-}
-
-/** Finds the passwords that are generated for existing data. Another key, such as a key file, is harmless. */
-export function* regeneratedPasswords({ steps, model }: Future): Iterable<Risk> {
-  const { state } = model;
-  for (const { object, isNew, generatedKeys } of steps.filter((step) => step.type === 'generateSecret')) {
-    const getsPassword = (set: SetItem): boolean =>
-      set.namespace === object.namespace &&
-      generatedSecretOf(set)?.name === object.name &&
-      (isNew || firstStartKeys(set, object.name).some((key) => generatedKeys.includes(key)));
-    const hasVolumes = (set: SetItem): boolean => {
-      const exists = model.original(set) !== undefined;
-      if (isUnchecked(state, types.Claim, set.namespace)) return exists;
-      // The pods of a new set can't use a claim that is being deleted.
-      return claimsOpenedBy(state, set).some((claim) => volumeOf(claim) && (exists || !claim.isTerminating));
-    };
-    if (model.sets.filter(getsPassword).some(hasVolumes))
-      yield { code: 'password-regenerated', namespace: object.namespace, name: object.name };
-  }
 }
 
 export function deletedPasswords({ model }: Future): Iterable<Risk> {

@@ -60,4 +60,6 @@ export interface RelatedObjects {
   readonly operators: ReadonlyMap<string, OperatorState>;
   /** The Services and the workloads other than sets that the change can break. */
   readonly neighbors: readonly SimulatedObject[];
+  /** The PersistentVolumes that aren't bound, if new claims need them. Undefined if they can't be read. */
+  readonly freeVolumes?: readonly SimulatedObject[] | undefined;
 }

@@ -18,20 +18,18 @@ import {
 import { staleEnvironment } from './environmentRisks.ts';
 import { claimsAtRisk, unknownControllers } from './external/externalDeletions.ts';
 import { asFact, asLoss, type Check, inExpected, inHealed } from './futures.ts';
-import { deletedPasswords, regeneratedPasswords } from './generatedSecretRisks.ts';
+import { deletedPasswords } from './generatedSecretRisks.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
 import { autoscalers, managedPods, managerRisks } from './managerRisks.ts';
 import { memberRisks } from './memberRisks.ts';
+import { metDataRisks } from './metDataRisks.ts';
 import { deletedCredentials, lostEndpoints, objectsInUse, preemptions } from './neighborRisks.ts';
 import { networkRisks } from './networkRisks.ts';
-import { newNames } from './newNameRisks.ts';
-import { firstPasswords } from './passwordRisks.ts';
 import { endedRepairs, forcedDeletion, hostPorts, takenNames } from './podRisks.ts';
 import type { Prediction } from './prediction.ts';
 import { downgrades, outdatedPods, pendingRevisions, runningRollouts } from './revisionRisks.ts';
 import { uncheckedKinds, uncheckedPods } from './uncheckedRisks.ts';
 import { reconfiguredDirectories, shiftedOrdinals, unmountedVolumes } from './unmountRisks.ts';
-import { versionChanges } from './versionRisks.ts';
 import { delays } from './waitRisks.ts';
 
 /** To add a risk to every plan, dialog and `cli plan`, add a function here, and name its future. */
@@ -44,8 +42,7 @@ const checks: readonly Check[] = [
   inHealed(retention),
   inHealed(terminatingClaims),
   asFact(endedRepairs),
-  inHealed(versionChanges),
-  inHealed(newNames),
+  inHealed(metDataRisks),
   inHealed(unmountedVolumes),
   inHealed(shiftedOrdinals),
   inHealed(reconfiguredDirectories),
@@ -55,8 +52,6 @@ const checks: readonly Check[] = [
   inHealed(forcedDeletion),
   inHealed(unknownControllers),
   inHealed(deletedPasswords),
-  inHealed(regeneratedPasswords),
-  inHealed(firstPasswords),
   asFact(networkRisks),
   inExpected(obstacleRisks),
   inHealed(downgrades),

@@ -11,7 +11,7 @@ import { isUnchecked, type Model } from '../model/model.ts';
 import { claimTemplatesOf, revisionOf } from '../model/sets.ts';
 import type { Future } from '../simulation/future.ts';
 import type { Rollout } from '../simulation/rollout.ts';
-import { replicaLimit } from '../simulation/statefulSetController.ts';
+import { ordinalsOf } from '../simulation/statefulSetController.ts';
 import { claimsUsedBy } from './external/ownership.ts';
 import { currentStorage, leavingPods, nextStorage, storageOfPod } from './localDataRisks.ts';
 
@@ -160,13 +160,6 @@ function findMovedDirectories(model: Model, set: SetItem, hasChangedSetting: boo
 function unkeptPaths(containers: readonly ContainerStorage[]): readonly string[] {
   const all = containers.flatMap(({ directories }) => directories);
   return all.filter((directory) => !isPersistent(directory)).map(({ path }) => path);
-}
-
-/** A StatefulSet without replicas still has the data of its first pod. */
-function ordinalsOf({ kind, raw }: SetItem, rollout: Rollout): readonly number[] {
-  const { replicas = 1, ordinals: { start = 0 } = {} } = raw.spec ?? {};
-  const length = kind === 'StatefulSet' ? Math.min(replicas || 1, replicaLimit(rollout)) : 0;
-  return Array.from({ length }, (_, offset) => start + offset);
 }
 
 /** Returns whether a claim is older than the change, and outlives it. */

@@ -1,6 +1,6 @@
 import type { Api } from '../../kube/api/api.ts';
 import type { Permission, RawObject } from '../../kube/api/types.ts';
-import type { Extra } from '../dialog/extrasText.ts';
+import type { ExtraType } from '../model/extra.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
 import type { SavedSet } from '../model/savedSet.ts';
@@ -14,7 +14,7 @@ export interface BaseStep {
    * How the step goes beyond what kubectl does for the same request, or false if the user has asked for it.
    * The dialog states an extra first, and Enter doesn't confirm it.
    */
-  readonly extra: Extra['type'] | false;
+  readonly extra: ExtraType | false;
   /** After a step has failed, only the steps of other groups run. */
   readonly group?: string;
   /** What the server has changed beyond the step in its dry run, as a merge patch. */

@@ -64,7 +64,7 @@ function isReleased({ status, spec }: RawVolume): boolean {
   return status?.phase === 'Released' && spec?.persistentVolumeReclaimPolicy === 'Retain';
 }
 
-function isReserved({ spec }: RawVolume, { metadata }: RawClaim): boolean {
+export function isReserved({ spec }: RawVolume, { metadata }: RawClaim): boolean {
   return spec?.claimRef?.name === metadata?.name && spec?.claimRef?.namespace === metadata?.namespace;
 }
 

@@ -1,4 +1,4 @@
-import type { Container } from '../container.ts';
+import { type Container, isBitnami } from '../container.ts';
 import type { DataPaths, SystemDefinition } from '../definition.ts';
 
 export const cassandra: SystemDefinition = {
@@ -30,8 +30,21 @@ export const cassandra: SystemDefinition = {
   bitnami: { dataDirectory: '/bitnami/cassandra/data' },
   login: { username: ['CASSANDRA_USER'], password: ['CASSANDRA_PASSWORD'] },
   keepsFirstPassword: true,
-  // The commit log is beside the tables, but a regular shutdown writes it to them.
-  data: { findSubfolder: () => 'data', upgradesStepwise: true },
+  data: {
+    // The commit log is beside the tables, but a regular shutdown writes it to them.
+    findSubfolder: () => 'data',
+    upgradesStepwise: true,
+    // SystemKeyspace.java, StartupChecks.java and StorageService.java in github.com/apache/cassandra
+    lastingSettings: [
+      {
+        names: ['CASSANDRA_CLUSTER_NAME'],
+        byDefault: (container) => (isBitnami(container) ? 'My Cluster' : 'Test Cluster'),
+      },
+      { names: ['CASSANDRA_DC', 'CASSANDRA_DATACENTER'], byDefault: () => 'dc1' },
+      { names: ['CASSANDRA_RACK'], byDefault: () => 'rack1' },
+      { names: ['CASSANDRA_NUM_TOKENS'] },
+    ],
+  },
   members: {
     findPeers: true,
     order: 'one-by-one',

@@ -13,5 +13,7 @@ export const cockroachdb: SystemDefinition = {
       dataSettings: ['path', '--store'],
     },
   ],
+  // "Roll back a patch upgrade" in CockroachDB's documentation
+  data: { readsNewerPatches: () => true },
   members: { findPeers: true, order: 'all-at-once' },
 };

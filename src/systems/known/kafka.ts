@@ -95,7 +95,11 @@ export const kafka: SystemDefinition = {
   login: { username: ['KAFKA_CLIENT_USERS'], password: ['KAFKA_CLIENT_PASSWORDS'] },
   hasLoginLists: true,
   // A broker takes each directory for a partition (strimzi/strimzi-kafka-operator#1307).
-  data: { failsOnLostAndFound: ({ env }) => env.get('KAFKA_PROCESS_ROLES') !== 'controller' },
+  data: {
+    failsOnLostAndFound: ({ env }) => env.get('KAFKA_PROCESS_ROLES') !== 'controller',
+    // MetaPropertiesEnsemble.java in github.com/apache/kafka
+    lastingSettings: [{ names: ['CLUSTER_ID'] }, { names: ['KAFKA_NODE_ID', 'KAFKA_BROKER_ID'] }],
+  },
   members: {
     findPeers: true,
     isVoter: isController,

@@ -1,5 +1,5 @@
 import type { SystemDefinition } from '../definition.ts';
-import { mysqlLogin, mysqlUrl } from './mysql.ts';
+import { mysqlLogin, mysqlSettings, mysqlUrl } from './mysql.ts';
 
 export const mariadb: SystemDefinition = {
   title: 'MariaDB',
@@ -45,6 +45,8 @@ export const mariadb: SystemDefinition = {
   },
   login: mysqlLogin('MARIADB', 'MYSQL'),
   keepsFirstPassword: true,
+  // mariadb.com/kb/en/downgrading-between-major-versions-of-mariadb
+  data: { readsNewerPatches: () => true, lastingSettings: mysqlSettings('MARIADB', 'MYSQL') },
   members: {
     joinedBy: /--server-id|--wsrep|--gtid|MARIADB_REPLICATION|_REPLICATION_MODE=/i,
     areSingleByDefault: true,

@@ -11,6 +11,9 @@ export const minio: SystemDefinition = {
   images: [
     {
       repositories: ['docker.io/minio/minio', 'quay.io/minio/minio'],
+      findVersion,
+      // Releases have dates instead of series.
+      releaseLine: ([year]) => String(year),
       programs: ['minio', 'server'],
       dataPaths: ['/data'],
       volumes: ['/data'],
@@ -20,6 +23,12 @@ export const minio: SystemDefinition = {
   data: { findDirectories, usualMounts: ['/data', '/data0', '/export', '/export0'] },
   members: { findPeers: true, order: 'all-at-once' },
 };
+
+/** Reads `RELEASE.2025-04-22T22-12-26Z`, and Bitnami's `2025.4.22`. */
+function findVersion(image: string): readonly number[] | undefined {
+  const date = /:RELEASE\.(\d+)-(\d+)-(\d+)T/.exec(image)?.slice(1);
+  return date?.map(Number) ?? parseImageVersion(image);
+}
 
 /** These override the arguments: `serverCmdArgs` in cmd/server-main.go. */
 const DRIVE_VARIABLES = ['MINIO_ARGS', 'MINIO_VOLUMES', 'MINIO_ENDPOINTS'];

@@ -7,6 +7,8 @@ import { withPassword } from './common.ts';
 // github.com/docker-library/mongo/issues/558, github.com/bitnami/containers/issues/2062
 export const oldMongoShell = { since: [6], names: /^mongo$/, use: 'mongosh' };
 
+const USER = ['MONGO_INITDB_ROOT_USERNAME', 'MONGODB_INITDB_ROOT_USERNAME', 'MONGODB_ROOT_USER'];
+
 const url: UrlFormat = {
   variables: () => ['MONGODB_REPLICA_SET_NAME', 'MONGODB_EXTRA_FLAGS'],
   credentials(login) {
@@ -62,7 +64,7 @@ export const mongodb: SystemDefinition = {
     foreignNames: [{ names: /^MONGO_INITDB_ROOT_(USER|PASSWORD)(?:NAME)?$/, use: 'MONGODB_ROOT_$1' }],
   },
   login: {
-    username: ['MONGO_INITDB_ROOT_USERNAME', 'MONGODB_INITDB_ROOT_USERNAME', 'MONGODB_ROOT_USER'],
+    username: USER,
     password: ['MONGO_INITDB_ROOT_PASSWORD', 'MONGODB_INITDB_ROOT_PASSWORD', 'MONGODB_ROOT_PASSWORD'],
   },
   keepsFirstPassword: true,
@@ -70,6 +72,16 @@ export const mongodb: SystemDefinition = {
     // With the official image, only the names show that a member is an arbiter.
     isStateless,
     upgradesStepwise: true,
+    // mongodb.com/docs/cloud-manager/tutorial/change-mongodb-version
+    readsNewerPatches: () => true,
+    lastingSettings: [
+      // hub.docker.com/_/mongo. Bitnami's user has a default.
+      { names: USER, isReadOnce: true, byDefault: (container) => (isBitnami(container) ? 'root' : '') },
+      // mongodb.com/docs/manual/tutorial/rename-unsharded-replica-set
+      { names: ['--replSet', '--replSetName', 'MONGODB_REPLICA_SET_NAME'] },
+      // src/mongo/db/storage/storage_engine_metadata.cpp
+      { names: ['--directoryperdb', 'MONGODB_ENABLE_DIRECTORY_PER_DB'], byDefault: () => 'no' },
+    ],
   },
   members: {
     findPeers: true,

@@ -1,5 +1,5 @@
 import type { Container } from '../container.ts';
-import type { Login, SystemDefinition, UrlFormat } from '../definition.ts';
+import type { LastingSetting, Login, SystemDefinition, UrlFormat } from '../definition.ts';
 import { parseImageVersion } from '../imageReference.ts';
 
 export const mysqlUrl: UrlFormat = {
@@ -71,7 +71,12 @@ export const mysql: SystemDefinition = {
   },
   login: mysqlLogin('MYSQL'),
   keepsFirstPassword: true,
-  data: { failsOnLostAndFound, upgradesStepwise: true },
+  data: {
+    failsOnLostAndFound,
+    upgradesStepwise: true,
+    readsNewerPatches,
+    lastingSettings: mysqlSettings('MYSQL'),
+  },
   members: {
     joinedBy: /--server-id|--group-replication|--wsrep|--gtid|_REPLICATION_MODE=/i,
     ignoreVariables: true,
@@ -98,6 +103,22 @@ export function mysqlLogin(...prefixes: readonly string[]): Login {
     password: prefixes.map((prefix) => `${prefix}_PASSWORD`),
     database: prefixes.map((prefix) => `${prefix}_DATABASE`),
   };
+}
+
+/** From hub.docker.com/_/mysql, and "Server System Variables" in the manual. */
+export function mysqlSettings(...prefixes: readonly string[]): readonly LastingSetting[] {
+  const { username = [], database = [] } = mysqlLogin(...prefixes);
+  return [
+    { names: username, isReadOnce: true },
+    { names: database, isReadOnce: true },
+    { names: ['--lower-case-table-names'], byDefault: () => '0' },
+  ];
+}
+
+/** "Downgrading MySQL" in the manual allows it in 5.7, to 8.0.35 or later, and within an LTS series. */
+function readsNewerPatches([major, minor, patch = 0]: readonly number[]): boolean {
+  const series = `${major}.${minor}`;
+  return series === '8.0' ? patch >= 35 : ['5.7', '8.4', '9.7'].includes(series);
 }
 
 /** Only 5.7 fails, according to docker-library/mysql#252 and a run of 8.4. The tag 5 means 5.7. */

@@ -7,6 +7,9 @@ const LATEST_MAJOR = 18;
 /** The image's volume up to version 17, and from version 18 (docker-library/postgres#1364 and #1370). */
 export const postgresVolumes = { old: '/var/lib/postgresql/data', root: '/var/lib/postgresql' };
 
+const USER = ['POSTGRES_USER', 'POSTGRESQL_USERNAME', 'POSTGRESQL_USER'];
+const DATABASE = ['POSTGRES_DB', 'POSTGRES_DATABASE', 'POSTGRESQL_DATABASE'];
+
 const url: UrlFormat = {
   credentials: (login) => ({ username: login('username') ?? 'postgres', password: login('password') }),
   write(authority, container, login) {
@@ -67,15 +70,31 @@ export const postgres: SystemDefinition = {
     volumes: ['/bitnami/postgresql'],
     dataSettings: ['data_directory', '-D', 'PGDATA', 'POSTGRESQL_DATA_DIR'],
     joinsByVariables: true,
+    filesOutsideData: ['postgresql.conf', 'pg_hba.conf'],
   },
   login: {
-    username: ['POSTGRES_USER', 'POSTGRESQL_USERNAME', 'POSTGRESQL_USER'],
+    username: USER,
     password: ['POSTGRES_PASSWORD', 'POSTGRESQL_PASSWORD'],
-    database: ['POSTGRES_DB', 'POSTGRES_DATABASE', 'POSTGRESQL_DATABASE'],
+    database: DATABASE,
   },
   keepsFirstPassword: true,
-  // initdb 18: "It contains a lost+found directory, perhaps due to it being a mount point."
-  data: { failsOnLostAndFound: () => true, upgradeTool: 'pg_upgrade' },
+  data: {
+    // initdb 18: "It contains a lost+found directory, perhaps due to it being a mount point."
+    failsOnLostAndFound: () => true,
+    upgradeTool: 'pg_upgrade',
+    // "Upgrading a PostgreSQL Cluster" in the manual
+    readsNewerPatches: () => true,
+    // `checkDataDir` in src/backend/utils/init/miscinit.c
+    refusesOtherSeries: true,
+    // wiki.postgresql.org/wiki/Locale_data_changes
+    sortsWithCLibrary: true,
+    // hub.docker.com/_/postgres, and postgresql-env.sh in github.com/bitnami/containers
+    lastingSettings: [
+      { names: USER, isReadOnce: true, byDefault: () => 'postgres' },
+      { names: DATABASE, isReadOnce: true, byDefault: ({ env }) => env.get('POSTGRES_USER') ?? 'postgres' },
+      { names: ['POSTGRES_INITDB_ARGS', 'POSTGRESQL_INITDB_ARGS'], isReadOnce: true },
+    ],
+  },
   // Only Bitnami's image has a setting for replication.
   members: { joinedBy: /_REPLICATION_MODE=/, ignoreVariables: true, areSingleByDefault: true },
   // `postgres --describe-config`

@@ -30,6 +30,14 @@ export const rabbitmq: SystemDefinition = {
   bitnami: { dataDirectory: '/bitnami/rabbitmq/mnesia' },
   login: { username: ['RABBITMQ_DEFAULT_USER'], password: ['RABBITMQ_DEFAULT_PASS'] },
   keepsFirstPassword: true,
-  data: { mayBeCache: true },
+  data: {
+    mayBeCache: true,
+    // docs/access-control.md and docs/configure.md in github.com/rabbitmq/rabbitmq-website
+    lastingSettings: [
+      { names: ['RABBITMQ_DEFAULT_USER'], isReadOnce: true, byDefault: () => 'guest' },
+      { names: ['RABBITMQ_DEFAULT_VHOST'], isReadOnce: true, byDefault: () => '/' },
+      { names: ['RABBITMQ_NODENAME', 'RABBITMQ_NODE_NAME'], byDefault: () => 'rabbit' },
+    ],
+  },
   members: { findPeers: true, isVoter: () => true },
 };

@@ -1,4 +1,4 @@
-import { type Container, expand, firstValue } from '../container.ts';
+import { type Container, expand, firstValue, isBitnami } from '../container.ts';
 import type { Registration, SystemDefinition, UrlFormat } from '../definition.ts';
 import { findProgramNames, joinArguments, joinSettings } from '../flags.ts';
 import { parseMebibytes, withPassword } from './common.ts';
@@ -35,7 +35,22 @@ export const redis: SystemDefinition = {
   ],
   bitnami: { dataDirectory: '/bitnami/redis/data', dataSettings: ['--dir', 'dir', 'REDIS_DATA_DIR'] },
   login: { password: ['REDIS_PASSWORD'] },
-  data: { mayBeCache: true, isStateless },
+  data: {
+    mayBeCache: true,
+    isStateless,
+    // RDB_VERSION in src/rdb.h belongs to a series.
+    readsNewerPatches: () => true,
+    // The comments in redis.conf, and redis-env.sh in github.com/bitnami/containers
+    lastingSettings: [
+      {
+        names: ['--appendonly', 'REDIS_AOF_ENABLED', 'VALKEY_AOF_ENABLED'],
+        byDefault: (container) => (isBitnami(container) ? 'yes' : 'no'),
+      },
+      { names: ['--dbfilename'], byDefault: () => 'dump.rdb' },
+      { names: ['--appendfilename'], byDefault: () => 'appendonly.aof' },
+      { names: ['--appenddirname'], byDefault: () => 'appendonlydir' },
+    ],
+  },
   members: {
     joinedBy: /--cluster-enabled|--replicaof|--slaveof|--sentinel|_REPLICATION_MODE=|REDIS_NODES=/,
     areSingleByDefault: true,

@@ -54,7 +54,7 @@ export const claims = {
     summary: () => l10n.t('No PersistentVolume matches the claim'),
     remedy: () =>
       l10n.t(
-        "Create a PersistentVolume with the claim's class, size and access mode. Only if a Released one has this pod's own data, remove its claimRef instead.",
+        "Create a PersistentVolume with the claim's class, size and access mode. Only if a Released one has this pod's own data, remove only the uid from its claimRef instead.",
       ),
   },
   'own-volume-released': defineCause<{ volume: string }>({

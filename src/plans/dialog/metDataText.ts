@@ -1,0 +1,41 @@
+import * as l10n from '@vscode/l10n';
+import { namesText } from '../model/changeText.ts';
+import { sentences } from './riskType.ts';
+
+/** What the claims of a new StatefulSet hold. risks/metData/claimContents.ts explains the values. */
+export interface NewSetData {
+  readonly set: string;
+  readonly claims: readonly {
+    readonly name: string;
+    readonly holds: 'nothing' | 'data' | 'unchecked' | 'anything';
+  }[];
+}
+
+/** Says whether the new StatefulSets of a plan start empty, or with existing data. */
+export function newSetsText(sets: readonly NewSetData[], maxNames = 3): string {
+  const claims = sets.flatMap((set) => set.claims);
+  const withContents = (wanted: NewSetData['claims'][number]['holds']): string =>
+    namesText(
+      claims.filter(({ holds }) => holds === wanted).map(({ name }) => name),
+      maxNames,
+      3,
+    );
+  const [data, anything, unchecked] = [
+    withContents('data'),
+    withContents('anything'),
+    withContents('unchecked'),
+  ];
+  const starts = sentences(
+    data && l10n.t('The existing data in {0} is used.', data),
+    anything && l10n.t("Couldn't tell whether the volumes for {0} hold existing data.", anything),
+  );
+  if (unchecked) {
+    const rest = starts ? l10n.t('The other claims are new.') : l10n.t('The volume claims are new.');
+    return sentences(starts, rest, l10n.t("Couldn't check for earlier volumes."));
+  }
+  if (!withContents('nothing')) return starts;
+  if (starts) return sentences(starts, l10n.t('The other volumes are new and empty.'));
+  return claims.length === 1
+    ? l10n.t('The volume is new and empty.')
+    : l10n.t('The volumes are new and empty.');
+}

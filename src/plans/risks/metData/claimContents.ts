@@ -1,0 +1,87 @@
+import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node';
+import type { Json } from '../../../kube/api/types.ts';
+import { isEarlierVolume, isReserved } from '../../../state/causes/volumeMismatches.ts';
+import { hasType, isClaim, nameKey, type SetItem, type SimulatedObject, types } from '../../model/item.ts';
+import { isUnchecked, volumeOf } from '../../model/model.ts';
+import { claimTemplatesOf, deletesClaims, isTemplateClaim } from '../../model/sets.ts';
+import type { Future } from '../../simulation/future.ts';
+import type { Forecast } from '../prediction.ts';
+
+export interface ClaimContents {
+  readonly name: string;
+  /**
+   * - `unchecked`: the claim is new, but the PersistentVolumes couldn't be read.
+   * - `anything`: it may exist, or get a PersistentVolume that exists.
+   */
+  readonly holds: 'nothing' | 'data' | 'unchecked' | 'anything';
+  /** The PersistentVolumes that stayed when earlier claims of this name were deleted. */
+  readonly released: readonly string[];
+}
+
+/** Returns what a claim of a set holds after the change. */
+export function findContents(
+  { model, related }: Forecast,
+  set: SetItem,
+  hasExisted: boolean,
+  name: string,
+): ClaimContents {
+  const { namespace } = set;
+  const claim = model.named(types.Claim, namespace, name);
+  const contents = (holds: ClaimContents['holds'], released: readonly string[] = []) => ({
+    name,
+    holds,
+    released,
+  });
+  if (!claim && isUnchecked(model.state, types.Claim, namespace))
+    return contents(hasExisted ? 'data' : 'anything');
+  // The pods of a new set can't use a claim that is being deleted.
+  const isUsable = claim !== undefined && (hasExisted || !claim.isTerminating);
+  const template = set.raw.spec?.volumeClaimTemplates?.find(({ metadata }) =>
+    isTemplateClaim(name, set, [metadata?.name ?? '']),
+  );
+  const { spec = {} }: Json<V1PersistentVolumeClaim> = (isUsable ? claim.raw : template) ?? {};
+  if (spec.volumeName !== undefined || spec.dataSource || spec.dataSourceRef) return contents('data');
+  if (isUnchecked(model.state, types.Claim, namespace)) return contents(hasExisted ? 'data' : 'anything');
+  if (!related.freeVolumes) return contents('unchecked');
+
+  const volumes = related.freeVolumes.map(({ raw }): Json<V1PersistentVolume> => raw);
+  const named = { metadata: { namespace, name } };
+  if (volumes.some((volume) => isReserved(volume, named) && !volume.spec?.claimRef?.uid))
+    return contents('data');
+  const released = volumes.filter((volume) => isEarlierVolume(volume, named));
+  const fits = (volume: Json<V1PersistentVolume>): boolean =>
+    !volume.spec?.claimRef && (volume.spec?.storageClassName ?? '') === (spec.storageClassName ?? '');
+  const names = released.map(({ metadata }) => metadata?.name ?? '');
+  return contents(volumes.some(fits) ? 'anything' : 'nothing', names);
+}
+
+/**
+ * Returns whether the PersistentVolumes of the cluster have to be listed. They matter if a set gets its first
+ * pods on claims without a volume, or if such claims are replaced.
+ */
+export function needsFreeVolumes({ model, rollouts }: Future): boolean {
+  const lacksVolume = (claim: SimulatedObject): boolean => volumeOf(claim) === undefined;
+  const replaced = new Set(model.deleted().filter(isClaim).filter(lacksVolume).map(nameKey));
+  return rollouts.some(({ set, initialPods, pods }) => {
+    const unbound = pods.flatMap((pod) => model.claimsOf(pod)).filter(lacksVolume);
+    if (unbound.some((claim) => replaced.has(nameKey(claim)))) return true;
+    if (set.kind !== 'StatefulSet' || initialPods.length > 0) return false;
+    // With this policy, each start is meant to be empty.
+    if (model.original(set)) return unbound.length > 0 && !deletesClaims(set.raw, 'whenScaled');
+    return unbound.length > 0 || (pods.length === 0 && claimTemplatesOf(set).length > 0);
+  });
+}
+
+export function isFreeVolume({ raw, isTerminating }: SimulatedObject): boolean {
+  return !isTerminating && (raw as Json<V1PersistentVolume>).status?.phase !== 'Bound';
+}
+
+/** Returns the listed volumes as the change leaves them, and those that it creates. */
+export function freeVolumesAfter(
+  { model }: Future,
+  listed: readonly SimulatedObject[],
+): readonly SimulatedObject[] {
+  const written = [...model.changed.keys()].filter((item) => hasType(item, types.Volume));
+  const byName = new Map([...listed, ...written].map((volume) => [volume.name, volume]));
+  return [...byName.values()].filter(isFreeVolume);
+}

@@ -1,0 +1,107 @@
+import { compareImages, type ImageDifference } from '../../../systems/imageChange.ts';
+import { type SystemFacts, systemFacts } from '../../../systems/images.ts';
+import { isPersistent } from '../../../systems/mounts.ts';
+import type { ContainerStorage } from '../../../systems/podStorage.ts';
+import type { SetItem } from '../../model/item.ts';
+import { claimTemplatesOf } from '../../model/sets.ts';
+import { currentStorage, nextStorage } from '../localDataRisks.ts';
+import type { Forecast } from '../prediction.ts';
+import { type Handover, type PodSpec, podSpecOf } from './handovers.ts';
+import { comparePasswords, findGeneratedPassword, type PasswordDifference } from './passwords.ts';
+import { compareSettings, type SettingDifference } from './settings.ts';
+
+/** Why a pod may not be able to use the data that it meets. `facts` are those of the data's system. */
+export type Difference =
+  | {
+      readonly type: 'image';
+      readonly facts: SystemFacts;
+      readonly images: { readonly writer: string; readonly reader: string };
+      readonly change: ImageDifference;
+    }
+  | { readonly type: 'unknownWriter'; readonly facts: SystemFacts }
+  | PasswordDifference
+  | SettingDifference;
+
+/** A pod's next start. */
+export interface Start {
+  readonly forecast: Forecast;
+  readonly set: SetItem;
+  /** The set before the change. */
+  readonly old: SetItem | undefined;
+  readonly handover: Handover;
+  /** True if one of the pod's claims holds data. */
+  readonly hasData: boolean;
+  /** True if data is left behind that the user may yet hand to the pod. */
+  readonly mayGetData: boolean;
+}
+
+export function findDifferences(start: Start): readonly Difference[] {
+  return [...findGeneratedPassword(start), ...compareWithWriter(start)];
+}
+
+function compareWithWriter(start: Start): readonly Difference[] {
+  const { old, set, handover } = start;
+  const { writer, alternatives, isDeferred } = handover;
+  if (writer === 'nobody') return [];
+  // A pod that stays counts only if the change itself makes a difference to the template or its settings.
+  if (isDeferred && compareSpecs(start, podSpecOf(old ?? set)).length === 0) return [];
+  const differences = compareSpecs(start, writer);
+  if (isDeferred || differences.length > 0) return differences;
+  const doubts = [alternatives].flat().flatMap((spec) => compareSpecs(start, spec));
+  const doubt = doubts.find(
+    (difference) => difference.type === 'image' || difference.type === 'unknownWriter',
+  );
+  return doubt ? [{ type: 'unknownWriter', facts: doubt.facts }] : [];
+}
+
+function compareSpecs(start: Start, writer: PodSpec | 'unknown'): readonly Difference[] {
+  const { forecast, set, old, handover } = start;
+  const [before, after] = [writer === 'unknown' ? handover.reader : writer, handover.reader];
+  const containers = [...(before.containers ?? []), ...(after.containers ?? [])];
+  if (!containers.some(({ image = '' }) => systemFacts(image))) return [];
+  const pod = { name: handover.pod, namespace: set.namespace };
+  const writers = currentStorage(forecast.model, pod, before, claimTemplatesOf(old ?? set));
+  const readers = nextStorage(forecast.model, pod, after, claimTemplatesOf(set));
+  return readers
+    .filter(({ isServer }) => isServer)
+    .flatMap((reader): readonly Difference[] => {
+      const last = findPredecessor(reader, writers, readers);
+      // A container that ran no known server doesn't show where the data is.
+      const { data } = last?.data || last?.isStateless ? last : reader;
+      if (!last || !data || !holdsData(start, last.data ? last : reader)) return [];
+      const { facts } = data;
+      if (!systemFacts(last.image)) return [{ type: 'unknownWriter', facts }];
+      const [change] = compareImages(last.start, reader.start);
+      if (change)
+        return [{ type: 'image', facts, images: { writer: last.image, reader: reader.image }, change }];
+      if (!last.data) return [];
+      const sides = {
+        facts,
+        before: { spec: before, container: last },
+        after: { spec: after, container: reader },
+      };
+      if (writer !== 'unknown')
+        return [...comparePasswords(start, sides, true), ...compareSettings(start, sides)];
+      const unknown = { type: 'unknownWriter', facts } as const;
+      return [unknown, ...comparePasswords(start, sides, false), ...compareSettings(start, sides)];
+    });
+}
+
+/** A renamed container is recognized by the volume with the data. */
+function findPredecessor(
+  reader: ContainerStorage,
+  writers: readonly ContainerStorage[],
+  readers: readonly ContainerStorage[],
+): ContainerStorage | undefined {
+  const isRenamed = ({ name, data }: ContainerStorage): boolean =>
+    !readers.some((other) => other.name === name) &&
+    reader.mounts.some(({ volume }) => volume === data?.mount?.volume);
+  return writers.find(({ name }) => name === reader.name) ?? writers.find(isRenamed);
+}
+
+/** Returns whether a server's data directory may be on a volume that is older than the change. */
+function holdsData({ hasData, old }: Start, { data, mounts }: ContainerStorage): boolean {
+  if (!data) return false;
+  if (isPersistent(data)) return data.storage === 'claim' ? hasData : old !== undefined;
+  return hasData && data.certainty !== 'certain' && mounts.some(({ storage }) => storage === 'claim');
+}

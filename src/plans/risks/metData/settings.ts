@@ -1,0 +1,146 @@
+import { isSameJson } from '../../../base/json.ts';
+import { findNames } from '../../../state/needs/references.ts';
+import { type KeySource, readVariable } from '../../../state/needs/variables.ts';
+import { fieldsOf, textOf } from '../../../systems/container.ts';
+import type { LastingSetting } from '../../../systems/definition.ts';
+import type { SystemFacts } from '../../../systems/images.ts';
+import { readOption } from '../../../systems/lastingOptions.ts';
+import type { ContainerStorage } from '../../../systems/podStorage.ts';
+import { type SetItem, type SimulatedObject, types } from '../../model/item.ts';
+import type { Future } from '../../simulation/future.ts';
+import type { PodSpec } from './handovers.ts';
+
+// The settings that the data of a system remembers, before and after a change.
+
+export interface SettingDifference {
+  readonly type: 'setting';
+  readonly facts: SystemFacts;
+  readonly name: string;
+  readonly isReadOnce: boolean;
+  /** False if one of the values couldn't be read, so that they may be the same. */
+  readonly isChanged: boolean;
+  readonly isTurnedOn: boolean;
+  readonly source: KeySource | undefined;
+}
+
+interface Side {
+  readonly spec: PodSpec;
+  readonly container: ContainerStorage;
+}
+
+/** One server, before and after a change. */
+export interface Sides {
+  readonly facts: SystemFacts;
+  readonly before: Side;
+  readonly after: Side;
+}
+
+export interface Value {
+  /** May still have references to the keys that weren't read. */
+  readonly text: string | undefined;
+  /** The keys that it is made of. A value is undefined if its object wasn't read. */
+  readonly keys: readonly { readonly source: KeySource; readonly value: string | undefined }[];
+}
+
+type FindObject = (source: Pick<KeySource, 'kind' | 'name'>) => SimulatedObject | undefined;
+
+/** Returns how to find a set's Secrets and ConfigMaps before and after a change. */
+export function objectFinders(
+  { model }: Future,
+  { namespace }: SetItem,
+): Record<'before' | 'after', FindObject> {
+  const after: FindObject = ({ kind, name }) => model.named(types[kind], namespace, name);
+  const before: FindObject = (source) => {
+    const object = after(source);
+    return object && model.original(object);
+  };
+  return { before, after };
+}
+
+export function compareSettings(
+  { forecast, set }: { readonly forecast: Future; readonly set: SetItem },
+  { facts, before, after }: Sides,
+): readonly SettingDifference[] {
+  const find = objectFinders(forecast, set);
+  const [unreadBefore, unreadAfter] = [
+    unreadConfigMaps(before, find.before),
+    unreadConfigMaps(after, find.after),
+  ];
+  return (facts.data?.lastingSettings ?? []).flatMap((setting) => {
+    const { names, isReadOnce = false, byDefault } = setting;
+    const [old, next] = [readSetting(setting, before, find.before), readSetting(setting, after, find.after)];
+    if (isSameJson(old?.value, next?.value) || (isReadOnce && !next)) return [];
+    // An option can be in a ConfigMap that only one side has, and that couldn't be read.
+    const textOf = (found: typeof old, side: Side, unread: readonly string[], others: readonly string[]) => {
+      if (found) return normalized(knownText(found.value));
+      return unread.every((name) => others.includes(name))
+        ? (byDefault?.(side.container.start) ?? '')
+        : undefined;
+    };
+    const from = textOf(old, before, unreadBefore, unreadAfter);
+    const to = textOf(next, after, unreadAfter, unreadBefore);
+    if ((from === to && to !== undefined) || (!isReadOnce && (from === '' || to === ''))) return [];
+    const [first = ''] = names;
+    return {
+      type: 'setting',
+      facts,
+      name: isOption(first) ? first.slice(2) : ((next ?? old)?.name ?? first),
+      isReadOnce,
+      isChanged: from !== undefined && to !== undefined,
+      isTurnedOn: to === 'yes',
+      source: next?.value.keys.at(-1)?.source,
+    };
+  });
+}
+
+const isOption = (name: string): boolean => name.startsWith('--');
+
+function normalized(text: string | undefined): string | undefined {
+  return text?.replace(/^(?:yes|true)$/i, 'yes').replace(/^(?:no|false)$/i, 'no');
+}
+
+/** An object of which only the metadata was read has no kind. */
+function unreadConfigMaps({ spec }: Side, find: FindObject): readonly string[] {
+  return findNames('ConfigMap', spec).filter(
+    (name) => find({ kind: 'ConfigMap', name })?.raw.kind === undefined,
+  );
+}
+
+function readSetting({ names }: LastingSetting, { spec, container }: Side, find: FindObject) {
+  for (const name of names) {
+    const text = isOption(name) ? readOption(name, container.start, container.files) : undefined;
+    const value = text === undefined ? readValue(name, spec, container.name, find) : { text, keys: [] };
+    if (value) return { name, value };
+  }
+  return undefined;
+}
+
+export function knownText({ text, keys }: Value): string | undefined {
+  return keys.every(({ value }) => value !== undefined) ? text : undefined;
+}
+
+/** Returns undefined if the container doesn't have the variable, as far as the objects were read. */
+export function readValue(
+  variable: string,
+  { containers = [], volumes }: PodSpec,
+  containerName: string,
+  findObject: FindObject,
+): Value | undefined {
+  const container = containers.find(({ name }) => name === containerName) ?? {};
+  const keys: Value['keys'][number][] = [];
+  const readKey = (source: KeySource): string | undefined => {
+    const value = valueIn(findObject(source), source);
+    if (value !== undefined || source.isNamed) keys.push({ source, value });
+    return value;
+  };
+  const text = readVariable(variable, { container, volumes, readKey });
+  return text || keys.length > 0 ? { text, keys } : undefined;
+}
+
+function valueIn(object: SimulatedObject | undefined, { kind, key }: KeySource): string | undefined {
+  // Only a dry run moves `stringData` to `data`.
+  const plainText = textOf(fieldsOf(object?.raw['stringData'])[key]);
+  if (plainText !== undefined) return plainText;
+  const text = textOf(fieldsOf(object?.raw['data'])[key]);
+  return text && kind === 'Secret' ? Buffer.from(text, 'base64').toString() : text;
+}

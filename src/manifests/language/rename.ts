@@ -17,7 +17,7 @@ import { isBuiltIn } from '../schema/references.ts';
 import { namedElsewhere } from '../workspace/elsewhere.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import { Names } from '../workspace/names.ts';
-import type { NameKind, Occurrence } from '../workspace/occurrence.ts';
+import { isClusterWide, type NameKind, type Occurrence } from '../workspace/occurrence.ts';
 import { type Place, placesIn, possibleUses, usesInTemplates } from '../workspace/possibleUses.ts';
 import type { Affixes } from '../workspace/repository/naming.ts';
 import { placesByOffset } from '../workspace/sharing.ts';
@@ -168,6 +168,10 @@ export function possibleRenames(
     for (const edit of isWhole ? setScalar(node, name) : [{ range, text: name }])
       addTo(edits, file.uri, edit);
   }
+  for (const { file, range } of namesAfterNamespace(names, target)) {
+    const isOffered = edits.get(file.uri)?.some((edit) => edit.range.start === range.start);
+    if (!isOffered) addTo(edits, file.uri, { range, text: name });
+  }
   if (target.kind !== 'Service') return edits;
   const same = new Set(names.same(target));
   const spellings = names.spellings(target);
@@ -176,6 +180,47 @@ export function possibleRenames(
       addTo(edits, place.file.uri, edit);
   }
   return edits;
+}
+
+/** The names of these kinds follow from their API group, or are namespaces of their own. */
+const FIXED_NAMES = new Set(['Namespace', 'CustomResourceDefinition', 'APIService']);
+
+/**
+ * Finds a Namespace's name in the names of cluster-wide objects, such as the ClusterRole `fluentd-logging`,
+ * and in their references. A copy that keeps these names takes the objects from the original.
+ */
+function namesAfterNamespace(
+  names: Names,
+  target: Occurrence,
+): readonly Pick<Occurrence, 'file' | 'range'>[] {
+  if (target.kind !== 'Namespace') return [];
+  const deployers = new Set(
+    partition(names, target).together.flatMap(({ file }) => names.repository.deployersOf(file.uri)),
+  );
+  return names.files
+    .filter(
+      ({ uri, manifest }) =>
+        manifest.text.includes(target.name) &&
+        names.repository.deployersOf(uri).some((one) => deployers.has(one)),
+    )
+    .flatMap(({ uri }) => names.in(uri))
+    .filter(({ role, kind }) => role === 'definition' && isClusterWide(kind) && !FIXED_NAMES.has(kind))
+    .filter(({ name }) => name.includes(target.name))
+    .flatMap((definition) => partition(names, definition).together)
+    .flatMap(({ file, range }) =>
+      wordOffsets(file.manifest.text.slice(range.start, range.end), target.name).map((offset) => {
+        const start = range.start + offset;
+        return { file, range: { start, end: start + target.name.length } };
+      }),
+    );
+}
+
+/** Returns where a word is in a name, between punctuation such as `-` and `:`. */
+function wordOffsets(name: string, word: string): readonly number[] {
+  const offsets: number[] = [];
+  for (let at = name.indexOf(word); at >= 0 && word !== ''; at = name.indexOf(word, at + word.length))
+    if (!/[a-z\d]/i.test(name.charAt(at - 1) + name.charAt(at + word.length))) offsets.push(at);
+  return offsets;
 }
 
 // Matches the host in `db`, `db.shop:5432` and `pg://user:password@db.shop.svc/orders`.

@@ -397,3 +397,39 @@ describe('other occurrences of a renamed name', () => {
     assert.equal(applyEdits(secret('db'), edits), secret('other'));
   });
 });
+
+describe('the name of a Namespace', () => {
+  const rbac = 'rbac.authorization.k8s.io/v1';
+  const role = (name: string): string => object('ClusterRole', `name: "${name}"`, '', rbac);
+  const binding = (name: string, namespace: string): string =>
+    object(
+      'ClusterRoleBinding',
+      `name: ${name}`,
+      `roleRef: {kind: ClusterRole, name: ${name}}\nsubjects: [{kind: ServiceAccount, name: a, namespace: ${namespace}}]`,
+      rbac,
+    );
+
+  it('is offered in the names of cluster-wide objects, and in their references', () => {
+    check({
+      'app/a.yaml': object('Namespace', 'name: «‸logging»'),
+      'app/b.yaml': [role('fluentd-‹logging›'), role('‹logging›'), role('‹logging›:read')].join('---\n'),
+      'app/c.yaml': binding('fluentd-‹logging›', '«logging»'),
+      'app/d.yaml': binding('‹logging›', '«logging»'),
+    });
+  });
+
+  it("isn't offered inside a word, in a namespace, in a definition, or in another deployment", () => {
+    check({
+      'app/a.yaml': object('Namespace', 'name: «‸logging»'),
+      'app/b.yaml': role('blogging'),
+      'app/c.yaml': object('ConfigMap', 'name: logging-rules, namespace: «logging»'),
+      'app/d.yaml': object(
+        'CustomResourceDefinition',
+        'name: flows.logging.io',
+        '',
+        'apiextensions.k8s.io/v1',
+      ),
+      'other/a.yaml': role('vector-logging'),
+    });
+  });
+});

@@ -82,6 +82,7 @@ export const ruleInputs: Readonly<Record<string, Inputs>> = {
   'resource-not-shared': ['resources.limits'],
   'resources-missing': ['resources'],
   'secret-keys-missing': ['data.*', 'stringData.*'],
+  'secret-not-generated': ['optional', 'secretKeyRef', 'secretName', 'items'],
   'selector-mismatch': [`${podLabels}.*`, 'spec.selector.matchLabels.*', 'spec.selector.matchExpressions'],
   'service-links-clash': ['enableServiceLinks', ...settings],
   'service-not-headless': ['spec.clusterIP', 'Service:spec.clusterIP'],

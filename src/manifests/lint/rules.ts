@@ -9,6 +9,7 @@ import * as constraints from './rules/constraints.ts';
 import * as daemonSets from './rules/daemonSets.ts';
 import * as environment from './rules/environment.ts';
 import * as fields from './rules/fields.ts';
+import * as generatedSecrets from './rules/generatedSecrets.ts';
 import * as hostPorts from './rules/hostPorts.ts';
 import * as images from './rules/images.ts';
 import * as immutable from './rules/immutable.ts';
@@ -73,6 +74,7 @@ export const rules: readonly Rule[] = [
   roles,
   scheduling,
   secrets,
+  generatedSecrets,
   security,
   selectors,
   serviceAddresses,

@@ -82,8 +82,8 @@ export function isCreated(scope: Scope, { object, kind, name, namespace, holder 
   switch (kind) {
     case 'Secret':
       return (
-        scope.repository.generated.has(`secretGenerator/${name}`) ||
-        [...kindsOfMakers].some((maker) => scope.by(maker, madeSecrets, name).length > 0) ||
+        isMadeByOthers(scope, name) ||
+        ['StatefulSet', 'DaemonSet'].some((set) => scope.by(set, generatedSecret, name).length > 0) ||
         // cert-manager creates the certificates for any Ingress that has a cert-manager annotation.
         certificateAnnotations.some((key) => at(object.node, 'metadata', 'annotations', key))
       );
@@ -107,14 +107,15 @@ const certificateAnnotations = [
   'kubernetes.io/tls-acme',
 ];
 
-const makers = [
-  ...secretCreators,
-  ...['StatefulSet', 'DaemonSet'].map(
-    (kind) => [kind, ['metadata', 'annotations', GENERATE_SECRET]] as const,
-  ),
-];
+/** Returns whether kustomize or an operator creates a Secret. */
+export function isMadeByOthers(scope: Scope, secret: string): boolean {
+  return (
+    scope.repository.generated.has(`secretGenerator/${secret}`) ||
+    secretCreators.some(([maker]) => scope.by(maker, madeSecrets, secret).length > 0)
+  );
+}
 
-const kindsOfMakers: ReadonlySet<string> = new Set(makers.map(([kind]) => kind));
+const generatedSecret: KeysOf = ({ node }) => [stringAt(node, 'metadata', 'annotations', GENERATE_SECRET)];
 
 const madeSecrets: KeysOf = ({ kind, node }) =>
-  makers.map(([maker, path]) => (maker === kind ? stringAt(node, ...path) : undefined));
+  secretCreators.map(([maker, path]) => (maker === kind ? stringAt(node, ...path) : undefined));

@@ -14,12 +14,11 @@ import { stepsWithin } from '../../yaml/locate.ts';
 import { type JsonValue, scalarAt } from '../../yaml/nodes.ts';
 import { changeIfKnown, changeTo, isTypo, nearest } from '../fixes.ts';
 import { mayMean, neighbors } from '../objects/neighbors.ts';
-import { namesInCluster, requiredObjects } from '../objects/references.ts';
+import { isPartOfObject, namesInCluster, requiredObjects } from '../objects/references.ts';
 import { headlessService, ownService, usesOfHost } from '../objects/services.ts';
 import { serviceAccount } from '../programs/accounts.ts';
 import {
   type Fix,
-  isPatch,
   type LintProblem,
   problemAt,
   relatedObject,
@@ -174,14 +173,6 @@ function* missing(
     ),
     fixes: () => [...referenceFixes(context, named, meant, live ?? { items: [], complete: false })],
   });
-}
-
-/** Returns whether the object is a patch, which may refer to objects beside its base. */
-function isPartOfObject(context: RuleContext): boolean {
-  const pods = context.typed('PodSpec').length > 0;
-  return (
-    isPatch(context) || (pods && !context.typed('Container').some(({ node }) => node.byKey.has('image')))
-  );
 }
 
 /** Returns whether a name is valid and not a placeholder. Other rules report invalid names. */

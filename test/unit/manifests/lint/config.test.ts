@@ -28,6 +28,30 @@ metadata:
 ${data}
 `;
 
+test('secret-not-generated: reports an annotation for which Apply Manifest generates nothing', () => {
+  const annotation = '  annotations: {kubesets/generate-secret: db}\n';
+  const annotated = (text: string): string => text.replace('metadata:\n', `metadata:\n${annotation}`);
+  const report = (text: string, ...others: string[]) => of('secret-not-generated', text, others);
+  const allKeys = annotated(agent('envFrom:\n- secretRef: {name: db}'));
+  const generator =
+    'apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nsecretGenerator:\n- name: db\n';
+  const hashed = (text: string): string => text.replace('name: db', 'name: prod-db-5t8f2k');
+  const required = fromSecret('password');
+  const reported = {
+    envFrom: allKeys,
+    'an optional key': annotated(fromSecret('password', '\n      optional: true')),
+    'another Secret': annotated(required.replace('name: db', 'name: other')),
+    'a Deployment': annotated(required).replace('DaemonSet', 'Deployment'),
+    'the pod template': required.replace('    metadata:\n', `    metadata:\n    ${annotation}`),
+  };
+  for (const [name, text] of Object.entries(reported)) assert.deepEqual(report(text), ['warning@db'], name);
+  assert.deepEqual(report(annotated(required)), []);
+  assert.deepEqual(report(allKeys, secret('stringData: {password: a}')), []);
+  assert.deepEqual(report(allKeys, generator), []);
+  assert.deepEqual(report(annotated(hashed(required)), hashed(secret('stringData: {password: a}'))), []);
+  assert.deepEqual(report(allKeys.replace(/ *image: .*\n/, '')), [], 'a patch');
+});
+
 test('reference-missing: accepts generated objects and optional references', () => {
   const text = fromSecret('password');
   const missing = (yaml: string, others: string[] = []) =>

@@ -25,10 +25,11 @@ export interface PlannedCluster extends ClusterRef {
   readonly isProtected: boolean;
 }
 
-/** The pods that a StatefulSet wants. One without any may show how many it had. */
+/** The pods that a StatefulSet wants. */
 export interface PodCounts {
   readonly current: number;
-  readonly earlier?: { readonly replicas: number; readonly source: 'manifest' | 'claims' };
+  /** For a set at 0. Only the `note` of *Scale* has its earlier count. The other sources are guesses. */
+  readonly proposed?: { readonly replicas: number; readonly source: 'note' | 'manifest' | 'claims' };
 }
 
 export const planRequests = {

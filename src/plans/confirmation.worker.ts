@@ -49,6 +49,7 @@ export function confirmationOf({ healed }: Prediction, risks: readonly Risk[], d
     ...overwrittenFields(healed),
     ...stagedTemplates(healed),
     ...draftTerms(draft),
+    ...described.flatMap(keptNamespaceTerms),
   ];
   const podsWithData = described.some(affectsEachPod)
     ? healed.rollouts.flatMap(({ initialPods }) => initialPods)
@@ -296,6 +297,10 @@ function draftTerms({ kept = [], debugContainer }: Draft): readonly Term[] {
     key: keyOf('skipped', object.uid),
     news: l10n.t('{0} stays, because deleting it could lose data.', objectLabel(object)),
   }));
+}
+
+function keptNamespaceTerms(risk: DescribedRisk): readonly Term[] {
+  return risk.code === 'namespace-kept' ? [{ key: keyOf(risk.code, risk.name), news: risk.message }] : [];
 }
 
 function effectsOfSteps({ steps, effects }: Forecast): readonly Effect[] {

@@ -10,6 +10,7 @@ import type { Change } from './model/diff.ts';
 import { isClaim, refOf, stepObject } from './model/item.ts';
 import { hidesClaimDeletion } from './model/unreadData.ts';
 import type { DescribedEffect, Plan, PlannedStep } from './plan.ts';
+import { bindingRisks } from './preflight/bindingRisks.worker.ts';
 import { ownerRisks } from './preflight/ownerRisks.worker.ts';
 import { predict } from './preflight/predict.worker.ts';
 import { readRelatedObjects } from './preflight/relatedObjects.worker.ts';
@@ -49,10 +50,12 @@ export async function completePlan(
   const { drain } = draft;
   const heldPods = new Set(drain?.held.map(({ uid }) => uid));
   const missingOwners = await ownerRisks(snapshot, healed);
+  const lostBindings = await bindingRisks(snapshot, healed.model);
   const effects = describeEffects(healed.effects.filter(({ uid }) => !heldPods.has(uid)));
   const risks = [
     ...findRisks(prediction).filter(({ code }) => !draft.omittedRisks?.includes(code)),
     ...missingOwners,
+    ...lostBindings,
     ...(draft.risks ?? []),
     ...stepRisks,
     ...serverRisks(snapshot),

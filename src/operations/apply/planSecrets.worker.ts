@@ -44,7 +44,7 @@ function findWanted(trials: readonly Trial[], defaultNamespace: string): readonl
   for (const { object: set, outcome, after } of trials) {
     const isSet = hasType(set, types.StatefulSet) || hasType(set, types.DaemonSet);
     const secret = isSet && findGeneratedSecret(after ?? withoutNulls(parseDocument(set)));
-    if (!secret) continue;
+    if (!secret || secret.keys.length === 0) continue;
     assertPathSegment(secret.name);
     const object = secretNamed(set, secret.name);
     const keys = [...new Set([...(wanted.get(nameKey(object))?.keys ?? []), ...secret.keys])];
@@ -80,7 +80,14 @@ async function planSecret(snapshot: Snapshot, { object, keys, isDeferred }: Want
   const risks: Draft['risks'] = keys
     .filter((key) => emptyKeys.includes(key))
     .map((key) => ({ code: 'password-empty', namespace: object.namespace, name: object.name, key }));
-  if (keys.every((key) => existingKeys?.includes(key))) return { steps: [], risks };
+  const missingKeys = keys.filter((key) => !existingKeys?.includes(key));
+  if (missingKeys.length === 0) return { steps: [], risks };
+  const owner = existingKeys && (await snapshot.ownerOf(object));
+  if (owner !== undefined)
+    return {
+      steps: [],
+      risks: [...risks, { code: 'secret-owned', name: object.name, owner, keys: missingKeys }],
+    };
   try {
     const isNew = !existingKeys?.length;
     const missing = await generate(dryRun(snapshot.checker), { ...step, isNew }, snapshot.signal);

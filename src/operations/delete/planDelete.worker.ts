@@ -1,9 +1,21 @@
-import type { Risk } from '../../plans/dialog/riskTypes.ts';
-import type { Draft } from '../../plans/draft.worker.ts';
+import * as l10n from '@vscode/l10n';
+import { hasCode } from '../../base/errors.ts';
+import { sentences } from '../../plans/dialog/riskType.ts';
+import { describeRisk, type Risk } from '../../plans/dialog/riskTypes.ts';
+import { type Draft, refused } from '../../plans/draft.worker.ts';
 import { deleteOrder } from '../../plans/model/deleteOrder.ts';
 import { missingError } from '../../plans/model/errors.ts';
 import type { SetItem, SimulatedObject } from '../../plans/model/item.ts';
-import { createItem, hasType, isClaim, isPod, isSet, stepObject, types } from '../../plans/model/item.ts';
+import {
+  createItem,
+  hasType,
+  isClaim,
+  isPod,
+  isSet,
+  nameKey,
+  stepObject,
+  types,
+} from '../../plans/model/item.ts';
 import type { ClusterState } from '../../plans/model/model.ts';
 import { stepObjects } from '../../plans/model/refs.ts';
 import { deletesClaims, isTemplateClaim } from '../../plans/model/sets.ts';
@@ -18,11 +30,13 @@ import { parseDocument, withoutNulls } from '../../plans/steps/helpers/parseDocu
 import { type RetainClaimsStep, retainedOwners } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import type { OperationOf } from '../operation.ts';
+import { findKeptNamespaces } from './keptNamespaces.worker.ts';
+import { findRetainedPasswords } from './retainedPasswords.worker.ts';
 import { findUnusedSecrets } from './unusedSecrets.worker.ts';
 
 /** Plans to delete objects, with their StatefulSets' claims at any ordinal, and their generated Secrets. */
 export async function planDelete(snapshot: Snapshot, operation: OperationOf<'delete'>): Promise<Draft> {
-  const { found, sets, risks } = await findObjects(snapshot, operation);
+  const { found, sets, ...selection } = await findObjects(snapshot, operation);
   const { all } = snapshot;
   const isOfSets = ({ namespace, name }: SimulatedObject): boolean =>
     sets.some((set) => set.namespace === namespace && isTemplateClaim(name, set));
@@ -37,9 +51,22 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
     const pods = found.flatMap((set) => snapshot.podsOf(set));
     return { steps, kept: [...pods, ...claims], risks: [{ code: 'orphaned' }] };
   }
-  const objects = deleteOrder([...new Set([...claims.toReversed(), ...found])]);
+  const selected = deleteOrder([...new Set([...claims.toReversed(), ...found])]);
+  const passwords = (await findRetainedPasswords(snapshot, sets, operation.retainVolumes)).filter(
+    (secret) => !found.some((item) => nameKey(item) === nameKey(secret)),
+  );
+  const keptNamespaces = await findKeptNamespaces(snapshot, selected.map(deletion), passwords);
+  const risks = [...selection.risks, ...keptNamespaces];
+  const objects = selected.filter(
+    (item) => !hasType(item, types.Namespace) || !keptNamespaces.some(({ name }) => name === item.name),
+  );
   const { model } = (await predict(snapshot, objects.map(deletion))).healed;
-  const secrets = await findUnusedSecrets(snapshot, sets, model);
+  const secrets = await findUnusedSecrets(snapshot, sets, model, passwords);
+  const reasons = risks
+    .filter(({ code }) => code === 'namespace-kept')
+    .map((risk) => describeRisk(risk).message);
+  if (objects.length + secrets.length === 0 && reasons.length > 0)
+    return refused('no-deletion', sentences(l10n.t('Nothing to delete.'), ...reasons));
   if (operation.keep === 'data') {
     // Each object is simulated, so leave out the many that none of them affects.
     const affected = new Set([...model.changed.keys()].map(({ uid }) => uid));
@@ -61,13 +88,11 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
   const steps = [...deletions, ...remaining(secrets, deletions).map(deletion)];
   // The checks of a plan don't see the sets that an earlier deletion has left only in the manifest.
   const earlierSets = sets.filter((set) => !found.includes(set) && generatedSecretOf(set));
-  if (earlierSets.length === 0) return { steps, risks };
-  const passwords = deletedPasswordsOf(
-    simulate(snapshot, steps).healed.model,
-    earlierSets,
-    operation.retainVolumes,
-  );
-  return { steps, risks: [...risks, ...passwords] };
+  const lostPasswords =
+    earlierSets.length > 0
+      ? deletedPasswordsOf(simulate(snapshot, steps).healed.model, earlierSets, operation.retainVolumes)
+      : [];
+  return { steps, kept: passwords, risks: [...risks, ...lostPasswords] };
 }
 
 /** Leaves out the Secrets that the steps delete, by name or with their namespace. */
@@ -157,6 +182,7 @@ async function findObjects(
   const found = new Set<SimulatedObject>();
   const sets: SetItem[] = [];
   const unknown: string[] = [];
+  const risks: Risk[] = [];
   for (const object of objects) {
     const location = await snapshot.locate(object, defaultNamespace);
     if (!location) {
@@ -165,7 +191,11 @@ async function findObjects(
     }
     const { namespace } = location;
     const { text: _, ...ref } = { ...object, namespace };
-    const live = await snapshot.find(ref);
+    const live = await snapshot.find(ref).catch((error: unknown) => {
+      if (!hasType(ref, types.Namespace) || !hasCode(error, 'forbidden')) throw error;
+      risks.push({ code: 'namespace-kept', name: ref.name, reason: { type: 'unreadable' } });
+      return undefined;
+    });
     if (object.uid !== undefined && live && live.uid !== object.uid) throw missingError(ref, live);
     if (live) found.add(live);
     if (namespace !== undefined) await snapshot.loadNamespace(namespace);
@@ -175,6 +205,6 @@ async function findObjects(
     const metadata = { namespace, name: ref.name, annotations: document.metadata?.annotations };
     sets.push((live ?? createItem(setType, { ...document, metadata })) as SetItem);
   }
-  const risks: Risk[] = unknown.length > 0 ? [{ code: 'unknown-kind', names: unknown }] : [];
+  if (unknown.length > 0) risks.push({ code: 'unknown-kind', names: unknown });
   return { found: [...found], sets, risks };
 }

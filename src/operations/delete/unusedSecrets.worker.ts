@@ -10,6 +10,7 @@ import {
   types,
 } from '../../plans/model/item.ts';
 import { isUnchecked, type Model } from '../../plans/model/model.ts';
+import type { ObjectRef } from '../../plans/model/refs.ts';
 import { isTemplateClaim } from '../../plans/model/sets.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { claimsOpenedBy, generatedSecretOf } from '../../plans/risks/generatedSecretRisks.ts';
@@ -21,13 +22,17 @@ const OTHER_USERS = [types.Pod, types.Deployment, types.CronJob];
 
 /**
  * Returns the Secrets that *Apply Manifest* has generated for these sets, and that nothing needs after their
- * deletion with all data, which `model` predicts. A Secret whose users can't be listed counts as needed.
+ * deletion with all data, which `model` predicts. A Secret whose users or volumes can't be listed counts as
+ * needed.
+ * @param retained the Secrets that a retained volume needs
  */
 export async function findUnusedSecrets(
   snapshot: Snapshot,
   sets: readonly SetItem[],
   model: Model,
+  retained: readonly ObjectRef[],
 ): Promise<readonly SimulatedObject[]> {
+  if (isUnchecked(snapshot, types.Volume)) return [];
   const deleted = new Set(model.deleted().map(({ uid }) => uid));
   const stays = (item: SimulatedObject): boolean =>
     !deleted.has(item.uid) && !item.isTerminating && !(isPod(item) && item.hasEnded);
@@ -52,7 +57,7 @@ export async function findUnusedSecrets(
     return secret && nameKey(secret);
   });
   for (const [key, readers] of bySecret) {
-    if (key === undefined) continue;
+    if (key === undefined || retained.some((secret) => nameKey(secret) === key)) continue;
     await snapshot.loadMetadata(types.Secret, readers[0]?.namespace);
     const secret = snapshot.all.find((item) => nameKey(item) === key);
     if (!secret || !isGenerated(secret) || secret.isTerminating || !(await isUnused(secret, readers)))

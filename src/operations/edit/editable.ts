@@ -3,8 +3,9 @@ import type { RawObject } from '../../kube/api/types.ts';
 import { defaults, storedDefault } from '../../manifests/schema/defaults.ts';
 import { LAST_APPLIED } from '../../plans/model/lastApplied.ts';
 import { merged, SERVER_METADATA } from '../../plans/model/mergePatch.ts';
+import { STOP_NOTE } from '../../plans/model/stopNote.ts';
 
-/** A merge patch that removes the fields that the server or kubectl maintains. */
+/** A merge patch that removes the fields that the server, kubectl or *Scale* maintains. */
 const WITHOUT_SERVER_FIELDS = {
   status: null,
   metadata: {
@@ -13,6 +14,7 @@ const WITHOUT_SERVER_FIELDS = {
     deletionGracePeriodSeconds: null,
     annotations: {
       [LAST_APPLIED]: null,
+      [STOP_NOTE]: null,
       'deprecated.daemonset.template.generation': null,
     },
   },

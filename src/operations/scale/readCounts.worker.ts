@@ -6,6 +6,7 @@ import { apiPath } from '../../kube/api/paths.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { type AnySet, metadataItem, types } from '../../plans/model/item.ts';
 import { lastApplied } from '../../plans/model/lastApplied.ts';
+import { readNote } from '../../plans/model/stopNote.ts';
 import { readSet } from '../../plans/steps/helpers/requests.worker.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
@@ -16,10 +17,12 @@ export async function readCounts(client: Api, set: SetRef, signal: AbortSignal):
   const raw: AnySet = await readSet(client, set, signal);
   const { replicas: current = 1 } = raw.spec ?? {};
   if (current > 0) return { current };
+  const note = readNote(raw);
+  if (note) return { current, proposed: { replicas: note.replicas, source: 'note' } };
   const applied = appliedCount(raw);
-  if (applied > 0) return { current, earlier: { replicas: applied, source: 'manifest' } };
+  if (applied > 0) return { current, proposed: { replicas: applied, source: 'manifest' } };
   const replicas = await countClaimedOrdinals(client, set, raw, signal);
-  return replicas > 0 ? { current, earlier: { replicas, source: 'claims' } } : { current };
+  return replicas > 0 ? { current, proposed: { replicas, source: 'claims' } } : { current };
 }
 
 function appliedCount(raw: AnySet): number {

@@ -25,12 +25,18 @@ export async function scaleSet(deps: ConfirmDeps, clicked?: unknown, selected?: 
 }
 
 async function scaleOne(deps: ConfirmDeps, set: SetRef): Promise<void> {
-  const { current, earlier } = await deps.worker.request(planRequests.readCounts, { set });
+  const { current, proposed } = await deps.worker.request(planRequests.readCounts, { set });
   await assertPossible(deps, set, [{ type: 'scale', set, replicas: current + 1 }]);
-  const prompt = earlier
-    ? vscode.l10n.t('Number of pods. Currently: 0. Before: {0}', earlierText(earlier))
-    : vscode.l10n.t('Number of pods. Currently: {0}', current);
-  const replicas = await askCount(vscode.l10n.t('Scale {0}', set.name), prompt, earlier?.replicas ?? current);
+  let prompt = vscode.l10n.t('Number of pods. Currently: {0}', current);
+  if (proposed?.source === 'note')
+    prompt = vscode.l10n.t('Number of pods. Currently: 0. Before: {0}', proposed.replicas);
+  else if (proposed)
+    prompt = vscode.l10n.t('Number of pods. Currently: 0. A guess: {0}', proposalText(proposed));
+  const replicas = await askCount(
+    vscode.l10n.t('Scale {0}', set.name),
+    prompt,
+    proposed?.replicas ?? current,
+  );
   await confirmPlan(deps, {
     target: set,
     operation: { type: 'scale', set, replicas },
@@ -55,17 +61,11 @@ async function scaleSeveral(deps: ConfirmDeps, sets: readonly [SetRef, ...SetRef
   await assertPossible(deps, target, [{ type: 'scaleSeveral', scalings: samples }]);
   const title = vscode.l10n.t('Scale {0} StatefulSets', sets.length);
   const common = { target, known, action: vscode.l10n.t('Scale') };
-  const earlier = all.flatMap(({ set, earlier }): Scaling[] =>
-    earlier ? [{ set, replicas: earlier.replicas }] : [],
-  );
-  if (earlier.length > 0 && (await wantsEarlierCounts(title, all))) {
-    await confirmPlan(deps, {
-      ...common,
-      operation: { type: 'scaleSeveral', scalings: earlier },
-      message: (place) =>
-        vscode.l10n.t('Scale the stopped StatefulSets to their earlier counts in {0}?', place),
-      detail: `${earlierCountsText(all)}.`,
-    });
+  const start = await pickStart(title, all);
+  if (start) {
+    const { scalings, message, detail } = start;
+    const operation = { type: 'scaleSeveral', scalings } as const;
+    await confirmPlan(deps, { ...common, operation, message, detail: `${detail}.` });
     return;
   }
   const counts = all.map(({ set, current }) => `${set.name} ${current}`).join(', ');
@@ -80,25 +80,61 @@ async function scaleSeveral(deps: ConfirmDeps, sets: readonly [SetRef, ...SetRef
     void notify('information', vscode.l10n.t('All are already scaled to {0}.', replicas));
 }
 
-async function wantsEarlierCounts(title: string, all: readonly Counted[]): Promise<boolean> {
-  const choices = [
-    { label: vscode.l10n.t('Earlier Counts'), detail: earlierCountsText(all), isEarlier: true },
-    { label: vscode.l10n.t('One Number for All…'), isEarlier: false },
-  ];
-  return (await pick(choices, { title, placeHolder: vscode.l10n.t('Select the number of pods') })).isEarlier;
+/** A choice that gives each stopped set its own count. */
+interface Start {
+  readonly label: string;
+  readonly detail: string;
+  readonly scalings: readonly Scaling[];
+  readonly message: (place: string) => string;
 }
 
-function earlierCountsText(all: readonly Counted[]): string {
-  const texts = all.map(({ set, current, earlier }) =>
-    earlier ? `${set.name}: ${earlierText(earlier)}` : vscode.l10n.t('{0} stays at {1}', set.name, current),
+/** Returns undefined if all sets are to get one number. */
+async function pickStart(title: string, all: readonly Counted[]): Promise<Start | undefined> {
+  const noted = all.filter(({ proposed }) => proposed?.source === 'note');
+  const startable = all.filter(({ proposed }) => proposed);
+  const starts: Start[] = [];
+  if (noted.length > 0) {
+    starts.push({
+      ...startOf(noted, all),
+      label: vscode.l10n.t('Earlier Counts'),
+      message: (place) =>
+        vscode.l10n.t('Scale the stopped StatefulSets to their earlier counts in {0}?', place),
+    });
+  }
+  if (startable.length > noted.length) {
+    starts.push({
+      ...startOf(startable, all),
+      label: noted.length > 0 ? vscode.l10n.t('Noted and Guessed Counts') : vscode.l10n.t('Guessed Counts'),
+      message: (place) => vscode.l10n.t('Start the stopped StatefulSets in {0}, with guessed counts?', place),
+    });
+  }
+  if (starts.length === 0) return undefined;
+  const choices = [...starts, { label: vscode.l10n.t('One Number for All…') }];
+  const chosen = await pick(choices, { title, placeHolder: vscode.l10n.t('Select the number of pods') });
+  return starts.find(({ label }) => label === chosen.label);
+}
+
+function startOf(started: readonly Counted[], all: readonly Counted[]): Pick<Start, 'detail' | 'scalings'> {
+  const texts = all.map((one) =>
+    one.proposed && started.includes(one)
+      ? `${one.set.name}: ${proposalText(one.proposed)}`
+      : vscode.l10n.t('{0} stays at {1}', one.set.name, one.current),
   );
-  return texts.join('; ');
+  return {
+    detail: texts.join('; '),
+    scalings: started.flatMap(({ set, proposed }) => (proposed ? { set, replicas: proposed.replicas } : [])),
+  };
 }
 
-function earlierText({ replicas, source }: NonNullable<PodCounts['earlier']>): string {
-  return source === 'manifest'
-    ? vscode.l10n.t('{0}, as in the last applied manifest', replicas)
-    : vscode.l10n.t('{0}, judging by its volume claims', replicas);
+function proposalText({ replicas, source }: NonNullable<PodCounts['proposed']>): string {
+  switch (source) {
+    case 'note':
+      return vscode.l10n.t('{0}, as before the stop', replicas);
+    case 'manifest':
+      return vscode.l10n.t('{0}, as in the last applied manifest', replicas);
+    case 'claims':
+      return vscode.l10n.t('{0}, judging by its volume claims', replicas);
+  }
 }
 
 async function askCount(title: string, prompt: string, proposal?: number): Promise<number> {

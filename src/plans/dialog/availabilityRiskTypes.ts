@@ -278,6 +278,34 @@ export const availabilityRiskTypes = {
         : l10n.t('{0} {1} is still used by {2}. Without it, new pods may not start.', kind, name, users);
     },
   }),
+  'binding-lost': defineRisk<Objects & { kind: string; name: string; namespace: string; account: string }>({
+    meaning:
+      "A running workload loses a role, because a binding's subjects change, or it or its role is deleted",
+    level: 'availability',
+    losesData: false,
+    headline: ({ objects }) =>
+      objects.length > 0 ? l10n.t('A running workload loses permissions.') : undefined,
+    message({ kind, name, namespace, account, objects }) {
+      const users = namesText(
+        objects.map((user) => `${user.kind} ${user.name}`),
+        3,
+      );
+      return objects.length > 0
+        ? l10n.t(
+            '{0} {1} will no longer grant its role to {2} in namespace {3}.',
+            kind,
+            name,
+            users,
+            namespace,
+          )
+        : l10n.t(
+            "Couldn't check which workloads use ServiceAccount {0}, which loses the role of {1} {2}.",
+            `${namespace}/${account}`,
+            kind,
+            name,
+          );
+    },
+  }),
   'no-endpoints': defineRisk<Objects & { service: string; hasOthers: boolean }>({
     meaning: 'A Service stops selecting pods, because their labels or its selector change',
     level: 'availability',

@@ -61,7 +61,10 @@ function isDanger({ headline, level, losesData }: DescribedRisk): boolean {
 /** Returns the namespace of a plan's steps, or undefined if there are none or several. */
 export function commonNamespace({ steps, drain }: Plan): string | undefined {
   if (drain) return undefined;
-  const [namespace, ...others] = new Set(steps.flatMap(({ object }) => object.namespace ?? []));
+  const namespaces = steps.flatMap(({ type, object }) =>
+    type === 'delete' && object.kind === 'Namespace' ? object.name : (object.namespace ?? []),
+  );
+  const [namespace, ...others] = new Set(namespaces);
   return others.length === 0 ? namespace : undefined;
 }
 
@@ -101,7 +104,9 @@ export function dialogText(plan: Plan, { news = [], note, known }: TextOptions =
   const risks = drain ? remainingRisks(plan) : plan.risks;
   const opening = sentences(preface, first, drain && verdictText(plan, drain));
   const warnings = [opening, ...extras, ...seriousLines(plan, risks, known, news[0])].filter(Boolean);
-  const others = risks.filter((risk) => risk.level === 'other' && !isDanger(risk));
+  const others = risks
+    .filter((risk) => risk.level === 'other' && !isDanger(risk))
+    .sort((a, b) => a.rank - b.rank);
   const remarks = [...others.map((risk) => riskText(risk, plan, known)), note ?? ''].filter(Boolean);
 
   const { needed, allEffects } = effectLines(plan, known);

@@ -18,6 +18,12 @@ type Unknown =
   | ({ type: 'replicas' | 'claimRef' | 'eviction' | 'secret' } & Objects)
   | ({ type: 'owners'; dependent: string } & Objects);
 
+type ReasonToKeep =
+  | ({ type: 'contents' } & Objects)
+  | { type: 'denied' | 'unreadable' }
+  | { type: 'unchecked'; resources: Names }
+  | { type: 'password'; secret: string };
+
 export const otherRiskTypes = {
   autoscaler: defineRisk<{ name: string; isKeda: boolean }>({
     meaning: 'An autoscaler may revert the number of replicas',
@@ -43,6 +49,37 @@ export const otherRiskTypes = {
       l10n.t(
         'Namespace {0} already exists, and the change affects all of its pods. To keep its policy, leave the Namespace object out.',
         namespace,
+      ),
+  }),
+  'count-not-noted': defineRisk<{ name: string; replicas: number }>({
+    meaning:
+      "_Scale_ to 0 can't note the count, because of a missing permission, admission or a failed request",
+    level: 'other',
+    losesData: false,
+    message: ({ name, replicas }) =>
+      l10n.t(
+        "Remember the count of {0}, which is {1}: Kube Sets can't note it in an annotation.",
+        name,
+        replicas,
+      ),
+  }),
+  'namespace-kept': defineRisk<{ name: string; reason: ReasonToKeep }>({
+    meaning: 'A deletion leaves out a Namespace of the files',
+    level: 'other',
+    losesData: false,
+    rank: () => 1,
+    message: ({ name, reason }) => keptNamespaceText(name, reason),
+  }),
+  'secret-owned': defineRisk<{ name: string; owner: string; keys: Names }>({
+    meaning: 'A Secret lacks keys that would be generated, but belongs to an operator or another tool',
+    level: 'other',
+    losesData: false,
+    message: ({ name, owner, keys }) =>
+      l10n.t(
+        "Secret {0} belongs to {1}, so its missing keys aren't generated: {2}.",
+        name,
+        owner,
+        namesText(keys, 3),
       ),
   }),
   'network-pause': defineRisk<{ set: string }>({
@@ -141,6 +178,31 @@ export const otherRiskTypes = {
     message: uncheckedText,
   }),
 };
+
+function keptNamespaceText(name: string, reason: ReasonToKeep): string {
+  switch (reason.type) {
+    case 'contents': {
+      const labels = reason.objects.map(({ kind, name: own }) => `${kind} ${own}`);
+      return l10n.t('Namespace {0} stays, because it also has {1}.', name, namesText(labels, 4));
+    }
+    case 'denied':
+      return l10n.t("Namespace {0} stays, because you aren't allowed to delete it.", name);
+    case 'unreadable':
+      return l10n.t("Namespace {0} stays, because you don't have permission to read it.", name);
+    case 'unchecked':
+      return l10n.t(
+        "Namespace {0} stays, because its {1} couldn't be checked.",
+        name,
+        namesText(reason.resources, 3),
+      );
+    case 'password':
+      return l10n.t(
+        'Namespace {0} stays, because a retained volume needs the password in Secret {1}.',
+        name,
+        reason.secret,
+      );
+  }
+}
 
 function uncheckedLevel(unknown: Unknown): RiskLevel {
   if (unknown.type === 'kinds') return unknown.endangers;

@@ -95,6 +95,8 @@ export const types = {
   StatefulSet: type('apps/v1', 'StatefulSet'),
   DaemonSet: type('apps/v1', 'DaemonSet'),
   Deployment: type('apps/v1', 'Deployment'),
+  ReplicaSet: type('apps/v1', 'ReplicaSet'),
+  ReplicationController: type('v1', 'ReplicationController'),
   Job: type('batch/v1', 'Job'),
   CronJob: type('batch/v1', 'CronJob'),
   Revision: type('apps/v1', 'ControllerRevision'),
@@ -102,6 +104,10 @@ export const types = {
   Autoscaler: type('autoscaling/v2', 'HorizontalPodAutoscaler'),
   StorageClass: type('storage.k8s.io/v1', 'StorageClass', 'storageclasses'),
   VolumeSnapshot: type('snapshot.storage.k8s.io/v1', 'VolumeSnapshot'),
+  Role: type('rbac.authorization.k8s.io/v1', 'Role'),
+  RoleBinding: type('rbac.authorization.k8s.io/v1', 'RoleBinding'),
+  ClusterRole: type('rbac.authorization.k8s.io/v1', 'ClusterRole'),
+  ClusterRoleBinding: type('rbac.authorization.k8s.io/v1', 'ClusterRoleBinding'),
   Definition: type('apiextensions.k8s.io/v1', 'CustomResourceDefinition'),
 };
 

@@ -54,7 +54,7 @@ function editedConfigMaps({ steps, model }: Future): readonly SimulatedObject[] 
   return edits.flatMap(({ object }) => model.find(object) ?? []);
 }
 
-function podSpecOf(workload: SimulatedObject): Json<V1PodSpec> {
+export function podSpecOf(workload: SimulatedObject): Json<V1PodSpec> {
   if (isPod(workload)) return workload.spec;
   const { kind, raw } = workload;
   const spec = kind === 'CronJob' ? (raw as Json<V1CronJob>).spec?.jobTemplate?.spec : (raw as AnySet).spec;

@@ -12,7 +12,7 @@ import type { BaseStep, StepHandler } from './stepHandler.ts';
 
 /**
  * Gives the missing keys of a Secret random values. The server decides what is missing, so the step reads no
- * value, and never replaces one. Its dry run is a part of planning.
+ * value, never replaces one, and adds none to a Secret with an owner. Its dry run is a part of planning.
  */
 export interface GenerateSecretStep extends BaseStep, Generated {
   readonly type: 'generateSecret';
@@ -73,6 +73,8 @@ export async function generate(
   const addField = (path: string, value: unknown): Promise<boolean> => {
     const body = [
       { op: 'test', path, value: null },
+      // The owner would remove the key again, or fill it itself.
+      { op: 'test', path: '/metadata/ownerReferences', value: null },
       { op: 'add', path, value },
     ];
     return add({ method: 'PATCH', path: pathOf(object), contentType: 'application/json-patch+json', body });

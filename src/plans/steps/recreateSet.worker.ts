@@ -13,6 +13,7 @@ import type { AnySet, SetItem } from '../model/item.ts';
 import { merged, SERVER_METADATA } from '../model/mergePatch.ts';
 import type { ObjectRef, StepObject } from '../model/refs.ts';
 import { parseDefinition, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
+import { STOP_NOTE, successorNote } from '../model/stopNote.ts';
 import { sendDeletion } from './delete.worker.ts';
 import { bytes } from './growClaim.worker.ts';
 import { CLIENT_SIDE_MANAGER } from './helpers/clientSideApply.worker.ts';
@@ -224,7 +225,8 @@ async function createNew(client: Api, object: StepObject, saved: SavedSet): Prom
   }
   // Otherwise, another tool's next apply could conflict, or reset the fields that its manifest omits.
   const { managedFields } = metadata;
-  await patchSame(client, created, () => ({ metadata: { annotations: { [MARKER]: null }, managedFields } }));
+  const annotations = { [MARKER]: null, [STOP_NOTE]: successorNote(parseDefinition(saved), created.uid) };
+  await patchSame(client, created, () => ({ metadata: { annotations, managedFields } }));
   return true;
 }
 

@@ -10,6 +10,7 @@ import { endRepairHandler } from './endRepair.worker.ts';
 import { evictPodHandler } from './evictPod.worker.ts';
 import { generateSecretHandler } from './generateSecret.worker.ts';
 import { growClaimHandler } from './growClaim.worker.ts';
+import { noteCountHandler } from './noteCount.worker.ts';
 import { patchHandler } from './patch.worker.ts';
 import { recreateSetHandler } from './recreateSet.worker.ts';
 import { replacePodHandler } from './replacePod.worker.ts';
@@ -30,6 +31,7 @@ const handlers = [
   evictPodHandler,
   generateSecretHandler,
   growClaimHandler,
+  noteCountHandler,
   patchHandler,
   recreateSetHandler,
   replacePodHandler,

@@ -38,8 +38,8 @@ export function findNames(kind: PodReference['kind'], spec: Json<V1PodSpec> | un
 }
 
 /**
- * Returns the Secret that *Apply Manifest* generates for a set, with the keys that its pods name. Returns
- * undefined if they name none, as after Kustomize has pointed them to the Secret of a generator.
+ * Returns the Secret that *Apply Manifest* generates for a set, with the keys that its pods require. Returns
+ * undefined if they name no key, as after Kustomize has pointed them to the Secret of a generator.
  */
 export function findGeneratedSecret({
   metadata,
@@ -48,10 +48,12 @@ export function findGeneratedSecret({
   { readonly name: string; readonly keys: readonly string[] } | undefined {
   const name = metadata?.annotations?.[GENERATE_SECRET];
   if (name === undefined) return undefined;
-  const keys = findPodReferences(spec?.template?.spec)
-    .filter((reference) => reference.kind === 'Secret' && reference.name === name)
-    .flatMap(({ key }) => key ?? []);
-  return keys.length > 0 ? { name, keys: [...new Set(keys)] } : undefined;
+  const references = findPodReferences(spec?.template?.spec).filter(
+    (reference) => reference.kind === 'Secret' && reference.name === name && reference.key !== undefined,
+  );
+  // An optional key is a setting that the user may leave out, such as a URL. Random text would turn it on.
+  const keys = references.flatMap(({ key, isOptional }) => (isOptional ? [] : (key ?? [])));
+  return references.length > 0 ? { name, keys: [...new Set(keys)] } : undefined;
 }
 
 function variableReferences({ env = [], envFrom = [] }: Json<V1Container>): readonly PodReference[] {

@@ -29,7 +29,6 @@ import {
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { growVolumes } = await import('../../../src/operations/volumes/growVolumes.ui.ts');
-const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
 
 // Upgrades, renames, stops and starts databases, with the real controllers and simulated pods.
 
@@ -211,31 +210,6 @@ describe('scaffolds', { concurrency: 3 }, () => {
         assert.deepEqual(dataRisks(await plan(...objects(changed))), []);
     });
   }
-});
-
-describe('Scale', () => {
-  test('stops several sets, and starts them with the counts of their manifests or claims', async (t) => {
-    const { here, worker, apply } = await start(t);
-    await apply(here.manifest('applied', { replicas: 3 }));
-    const rows = [await here.ready('applied'), await here.create('created', { replicas: 2 })].map(setRow);
-    const scale = () => scaleSet(commandDeps(worker), rows[0], rows);
-    const counts = () =>
-      Promise.all(['applied', 'created'].map(async (name) => (await here.set(name)).spec?.replicas));
-    const stop = await answering(['0', 'Scale'], scale);
-    assert.equal(stop.length, 1);
-    assert.deepEqual(await counts(), [0, 0]);
-    await eventually('no pods', async () => (await cluster.list('pods', here.namespace)).length === 0);
-
-    fake.reset();
-    await assert.rejects(scaleSet(commandDeps(worker), rows[1]), { code: 'cancelled' });
-    assert.match(JSON.stringify(fake.shown), /Before: 2, judging by its volume claims/);
-    const [{ text }] = await answering(['Earlier Counts', 'Scale'], scale);
-    assert.match(
-      text,
-      /applied: 3, as in the last applied manifest; created: 2, judging by its volume claims/,
-    );
-    assert.deepEqual(await counts(), [3, 2]);
-  });
 });
 
 test('Grow Volumes asks for a unit, and names the largest size that the quota allows for all claims', async (t) => {

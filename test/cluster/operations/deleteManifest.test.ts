@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
+import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import type { Row } from '../../../src/views/rows/rows.ts';
 import { present } from '../../../src/views/text/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
@@ -168,18 +169,21 @@ describe('Delete Manifest Objects', { concurrency: 6 }, () => {
     const plan = await planOf(product.worker, operation);
     await create(ns.name, claim('late'));
     const changed = await changedPlan(product.worker, operation, plan);
-    assert.deepEqual(effectsOn('PersistentVolumeClaim', changed), ['delete late']);
+    assert.match(
+      findRefusal(changed)?.message ?? '',
+      /stays, because it also has PersistentVolumeClaim late/,
+    );
     assert.deepEqual(product.changes(), []);
   });
 
-  test('deletes a namespace in which another pod still uses a claim of the manifest', async () => {
+  test('deletes nothing if a workload from outside the files uses a claim of the manifest', async () => {
     await using ns = await testNamespace(cluster, 'in-use');
     await using product = await RecordedWorker.start(cluster, ns.name);
     const objects = [simple('Namespace', ns.name), claim('backup', ns.name)];
     await create(ns.name, claim('backup'), statefulSet('other', { templates: [], mounts: 'backup' }));
     await untilReady(cluster, ns.name, 'other');
-    assert.deepEqual(lostNames(await perform(product.worker, deleting(ns.name, objects))), ['backup']);
-    assert.deepEqual(product.changes(), [`DELETE Namespace ${ns.name}`]);
+    await assert.rejects(perform(product.worker, deleting(ns.name, objects)), { reason: 'claim-in-use' });
+    assert.deepEqual(product.changes(), []);
   });
 
   test("doesn't delete a namespace that has got a claim since the last plan", async () => {

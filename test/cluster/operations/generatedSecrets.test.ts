@@ -107,6 +107,50 @@ test('the Secret stays with the claims, and goes with them', async (t) => {
   assert.deepEqual(await cluster.list('secrets', here.namespace), []);
 });
 
+test('the Secret and its namespace stay as long as a retained volume', async (t) => {
+  const namespace = `retained-${randomBytes(3).toString('hex')}`;
+  t.after(() => cluster.removeNamespace(namespace));
+  const { apply, remove } = commandsFor(startWorker(t), scaffolded('mongodb', { namespace, replicas: '1' }));
+  await apply('Apply');
+  await untilReady(cluster, namespace, 'db');
+  const values = await valuesIn(namespace);
+  const [{ spec } = assert.fail()] = await cluster.list<{ spec: { volumeName: string } }>('pvc', namespace);
+  const reclaim = (persistentVolumeReclaimPolicy: string) =>
+    cluster.patch('pv', spec.volumeName, undefined, { spec: { persistentVolumeReclaimPolicy } });
+  await reclaim('Retain');
+  const { text } = await remove('Delete with Data', 'Delete with Claims');
+  t.diagnostic(text);
+  assert.match(text, /stays, because a retained volume needs the password in Secret db-root/);
+  // Only the Released volume is left.
+  await assert.rejects(remove(), /Nothing to delete\. Namespace .* stays/);
+  assert.deepEqual(await valuesIn(namespace), values);
+  await reclaim('Delete');
+});
+
+for (const readSecrets of [true, false]) {
+  test(`Apply adds no key to a Secret with an owner (readSecrets: ${readSecrets})`, async (t) => {
+    await using here = await Scenario.start(cluster, 'owned');
+    const { namespace } = here;
+    await cluster.create(namespace, here.object('v1', 'ConfigMap', 'owner'));
+    const owner = {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      name: 'owner',
+      uid: await here.uid('configmap', 'owner'),
+    };
+    const metadata = { name: 'db-root', ownerReferences: [owner] };
+    await cluster.create(namespace, {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata,
+      stringData: { user: 'a' },
+    });
+    const plan = await perform(startWorker(t, { readSecrets }), applyingText(namespace, mongo(namespace)));
+    assert.equal(riskCodes(plan).includes('secret-owned'), readSecrets);
+    assert.deepEqual(Object.keys(await valuesIn(namespace)), ['user']);
+  });
+}
+
 test('Apply warns of an empty password, also if nothing changes', async (t) => {
   await using here = await Scenario.start(cluster, 'empty');
   const { namespace } = here;

@@ -78,6 +78,8 @@ describe('Apply', () => {
       patches.map(([first]) => first),
       ['/data', '/data/password'].map((path) => ({ op: 'test', path, value: null })),
     );
+    const hasNoOwner = { op: 'test', path: '/metadata/ownerReferences', value: null };
+    for (const patch of patches) assert.deepEqual(patch[1], hasNoOwner);
   });
 
   it('reads no Secret if that is turned off', async () => {
@@ -102,6 +104,37 @@ describe('Apply', () => {
     assert.equal(plan.risks.filter(({ code }) => code === 'password-empty').length, 1);
     assert.ok(plan.steps.every(({ type }) => type === 'apply'));
   });
+
+  it('generates no optional key', async () => {
+    const optional = {
+      name: 'URL',
+      valueFrom: { secretKeyRef: { name: 'login', key: 'url', optional: true } },
+    };
+    const keys = async (...variables: readonly object[]) => {
+      const containers = [{ ...podSpec.containers[0], env: variables }];
+      const changed = merged(set, { spec: { template: { spec: { containers } } } }) as object;
+      const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } };
+      const steps = await secretSteps(new FakeApi(), applying(namespace, changed));
+      return steps.map(({ generatedKeys }) => generatedKeys);
+    };
+    assert.deepEqual([await keys(...env, optional), await keys(optional)], [[['password']], []]);
+  });
+
+  for (const [owner, metadata] of Object.entries({
+    'Vault a': { ownerReferences: [{ apiVersion: 'example.com/v1', kind: 'Vault', name: 'a', uid: 'a' }] },
+    'Helm release a': {
+      labels: { 'app.kubernetes.io/managed-by': 'Helm' },
+      annotations: { 'meta.helm.sh/release-name': 'a' },
+    },
+  })) {
+    it(`adds no key to the Secret of ${owner}, and says so`, async () => {
+      const api = new FakeApi();
+      api.put('Secret', 'login', { metadata, data: { user: 'YQ==' } });
+      const { steps, risks } = await api.plan(applying(set));
+      assert.ok(steps.every(({ type }) => type === 'apply'));
+      assert.match(risks.find(({ code }) => code === 'secret-owned')?.message ?? '', new RegExp(owner));
+    });
+  }
 
   it('generates nothing if the files define the Secret', async () => {
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'login' }, data: {} };
@@ -192,6 +225,15 @@ describe('Apply', () => {
 describe('Delete', () => {
   const retain = (api: FakeApi) =>
     api.put('Volume', 'pv-data-db-0', { spec: { persistentVolumeReclaimPolicy: 'Retain' } });
+  const release = (api: FakeApi, name: string, namespace = 'shop') =>
+    api.put('Volume', 'released', {
+      spec: { claimRef: { namespace, name }, persistentVolumeReclaimPolicy: 'Retain' },
+    });
+  const denyVolumes = (api: FakeApi) => {
+    api.onRequest = ({ path }) => {
+      if (path.includes('/persistentvolumes')) throw apiError(403);
+    };
+  };
   const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Vault', name: 'a', uid: 'a' }];
 
   const cases: Record<string, (api: FakeApi) => void> = {
@@ -202,6 +244,9 @@ describe('Delete', () => {
     'a CronJob reads it': (api) => api.put('CronJob', 'backup', { spec: { jobTemplate: { spec } } }),
     'a pod reads it': (api) => api.put('Pod', 'client', { spec: podSpec }),
     "Deployments can't be listed": (api) => api.failLists('Deployment', 403),
+    'a volume is retained': retain,
+    'the volume of an earlier claim is retained': (api) => release(api, 'data-db-5'),
+    "the volumes can't be read": denyVolumes,
     "it can't be deleted": (api) => (api.isAllowed = ({ resource }) => resource !== 'secrets'),
     'claims of another overlay stay': (api) => {
       api.put('StatefulSet', 'db', { spec: { selector: { matchLabels: { app: 'db', env: 'dev' } } } });
@@ -218,7 +263,8 @@ describe('Delete', () => {
     it(`with data keeps the Secret if ${reason}`, async () => {
       const api = apiWithLogin();
       prepare(api);
-      const { steps } = await api.plan(deleting('nothing', db));
+      const { steps, risks } = await api.plan(deleting('nothing', db));
+      assert.ok(!risks.some(({ code }) => code === 'password-deleted'));
       assert.deepEqual(steps.map(({ object }) => object.name).sort(), ['data-db-0', 'data-db-1', 'db']);
     });
   }
@@ -243,7 +289,9 @@ describe('Delete', () => {
   }
 
   it('with data deletes the Secret last', async () => {
-    const { steps, risks } = await apiWithLogin().plan(deleting('nothing', db));
+    const api = apiWithLogin();
+    release(api, 'data-db-0', 'other');
+    const { steps, risks } = await api.plan(deleting('nothing', db));
     assert.equal(steps.at(-1)?.object.name, 'login');
     assert.ok(!risks.some(({ code }) => code === 'password-deleted'));
   });
@@ -258,37 +306,51 @@ describe('Delete', () => {
   });
 
   const ofManifest = { ...applying(set), type: 'delete', keep: 'nothing' } as Operation;
-  const warnings: Record<string, readonly [Operation, (api: FakeApi) => void]> = {
-    'a volume is retained': [deleting('nothing', db), retain],
-    'only the Secret is deleted': [deleting('nothing', ref('Secret', 'login')), () => undefined],
-    "the volumes can't be read": [
-      deleting('nothing', db),
-      (api) => {
-        api.onRequest = ({ path }) => {
-          if (path.includes('/persistentvolumes')) throw apiError(403);
-        };
-      },
-    ],
-    'the claims are kept': [deleting('data', db, ref('Secret', 'login')), () => undefined],
-    'the namespace goes, and a volume is retained': [
-      deleting('nothing', ref('Namespace', 'shop')),
-      (api) => (api.put('Namespace', 'shop'), retain(api)),
-    ],
+  const withNamespace = {
+    ...applying(set, { ...ref('Namespace', 'shop'), metadata: { name: 'shop' } }),
+    type: 'delete',
+    keep: 'nothing',
+  } as Operation;
+  const removeSet = (api: FakeApi) => {
+    api.remove('StatefulSet', 'db');
+    for (const pod of ['db-0', 'db-1']) api.remove('Pod', pod);
+  };
+  const retentions: Record<string, readonly [Operation, (api: FakeApi) => void]> = {
+    'a volume is retained': [ofManifest, retain],
+    'the files have its namespace, and a volume is retained': [withNamespace, retain],
     'the set is already gone, and a volume is retained': [
-      ofManifest,
-      (api) => {
-        api.remove('StatefulSet', 'db');
-        for (const pod of ['db-0', 'db-1']) api.remove('Pod', pod);
-        retain(api);
-      },
+      withNamespace,
+      (api) => (removeSet(api), retain(api)),
     ],
-    'the plan retains the volumes': [{ ...ofManifest, retainVolumes: true }, () => undefined],
+    'the plan retains the volumes': [{ ...withNamespace, retainVolumes: true }, () => undefined],
     'the set is already gone, and the plan retains the volumes': [
       { ...ofManifest, retainVolumes: true },
-      (api) => {
-        api.remove('StatefulSet', 'db');
-        for (const pod of ['db-0', 'db-1']) api.remove('Pod', pod);
-      },
+      removeSet,
+    ],
+  };
+  for (const [when, [operation, prepare]] of Object.entries(retentions)) {
+    it(`says that the password stays if ${when}`, async () => {
+      const api = apiWithLogin();
+      api.put('Namespace', 'shop');
+      prepare(api);
+      const { steps, risks, kept } = await api.plan(operation);
+      assert.ok(!steps.some(({ object }) => ['login', 'shop'].includes(object.name)));
+      assert.ok(kept.some(({ name }) => name === 'login'));
+      assert.ok(!risks.some(({ code }) => code === 'password-deleted'));
+    });
+  }
+
+  const warnings: Record<string, readonly [Operation, (api: FakeApi) => void]> = {
+    'only the Secret is deleted': [deleting('nothing', ref('Secret', 'login')), () => undefined],
+    'the files have it, and a volume is retained': [deleting('nothing', db, ref('Secret', 'login')), retain],
+    'the claims are kept': [deleting('data', db, ref('Secret', 'login')), () => undefined],
+    "the namespace goes, and the volumes can't be read": [
+      withNamespace,
+      (api) => (api.put('Namespace', 'shop'), denyVolumes(api)),
+    ],
+    "the set is already gone, the namespace goes, and the volumes can't be read": [
+      withNamespace,
+      (api) => (api.put('Namespace', 'shop'), removeSet(api), denyVolumes(api)),
     ],
   };
   for (const [when, [operation, prepare]] of Object.entries(warnings)) {

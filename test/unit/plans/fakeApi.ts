@@ -18,7 +18,14 @@ import { FakeClock } from '../fakeClock.ts';
 
 type TypeName = keyof typeof types;
 
-const CLUSTER_SCOPED = new Set(['Node', 'Namespace', 'PersistentVolume', 'StorageClass']);
+const CLUSTER_SCOPED = new Set([
+  'Node',
+  'Namespace',
+  'PersistentVolume',
+  'StorageClass',
+  'ClusterRole',
+  'ClusterRoleBinding',
+]);
 const REASONS = {
   401: 'Unauthorized',
   403: 'Forbidden',

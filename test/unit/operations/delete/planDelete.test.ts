@@ -25,9 +25,9 @@ test("a deletion that keeps data skips a namespace whose claims can't be listed"
   api.put('Namespace', 'shop');
   addClaim(api, 'hidden');
   api.failLists('Claim', 403);
-  const { steps, skipped } = await api.plan(deleting('data', ref('Namespace', 'shop')));
+  const { steps, risks } = await api.plan(deleting('data', ref('Namespace', 'shop')));
   assert.deepEqual(steps, []);
-  assert.partialDeepStrictEqual(skipped, [{ name: 'shop' }]);
+  assert.match(risks[0]?.message ?? '', /shop stays, because its persistentvolumeclaims couldn't be checked/);
 });
 
 test('a deletion that keeps data skips a set that owns another set with claims', async () => {

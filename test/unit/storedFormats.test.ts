@@ -9,20 +9,24 @@ import { ClusterIds } from '../../src/host/clusterIds.ts';
 import { type Formats, StoredState } from '../../src/host/storedState.ts';
 import { clusterId } from '../../src/kube/auth/clusterIdentity.ts';
 import type { ClusterIdentity } from '../../src/kube/auth/types.ts';
+import { parse } from '../../src/manifests/yaml/parse.ts';
 import { fromFingerprints } from '../../src/operations/edit/fingerprints.ts';
 import type { StoredEdits } from '../../src/operations/edit/liveEdits.ui.ts';
 import { SavedSets } from '../../src/operations/volumes/savedSets.ui.ts';
 import type { AnySet } from '../../src/plans/model/item.ts';
 import { parseDefinition } from '../../src/plans/model/savedSet.ts';
+import { readNote } from '../../src/plans/model/stopNote.ts';
 import { realContainers } from '../../src/plans/steps/helpers/podContainers.ts';
 import { FIELD_MANAGER } from '../../src/plans/steps/helpers/requests.worker.ts';
+import { findGeneratedSecret } from '../../src/state/needs/references.ts';
 import { repairSince } from '../../src/state/objects/repair.ts';
 import { globalFormats, workspaceFormats } from '../../src/storedFormats.ts';
 import { FakeMemento } from '../support/fakeMemento.ts';
 import { Uri, workspace } from '../support/fakeVscode.ts';
-import { apiWithSet, ref } from './plans/fakeApi.ts';
+import { apiWithSet, db, deleting, FakeApi, ref } from './plans/fakeApi.ts';
 
 const { Choices } = await import('../../src/host/choices.ts');
+const { findUse } = await import('../../src/targets/fileUse.ui.ts');
 const { keyOf } = await import('../../src/features/files/fileSystem.ui.ts');
 const { rememberForwards } = await import('../../src/features/forward/rememberForwards.ui.ts');
 const { pausedChoices } = await import('../../src/features/forward/restoreForwards.ui.ts');
@@ -129,6 +133,42 @@ test('opens the namespaces and overlays that format 2 stores for each context', 
     [['prod', 'staging'], ['dev'], ['staging']],
   );
   assert.deepEqual(logged, []);
+});
+
+test('finds the deployments that the overlay IDs of format 3 name', () => {
+  const stored = fixture('workspaceState', 'format-3') as Values;
+  const { choices, get, logged } = open({ ...stored, namespaces: undefined });
+  for (const [key, value] of Object.entries(stored)) assert.deepEqual(get(key), value);
+  const files = Object.entries(fixture('repository', 'format-3') as Record<string, string>).map(
+    ([path, text]) => ({ uri: `file://${path}`, manifest: parse(text) }),
+  );
+  for (const context of ['dev', 'prod']) {
+    const ids = choices.overlaysIn(context);
+    const chosen = ['queue/queue.yaml', 'db/db.yaml', 'web/base/web.yaml'].map((path) => {
+      const use = findUse(uri(path), files, ids);
+      return use.type === 'deployed' && use.all.length === 2 && use.chosen?.id;
+    });
+    assert.deepEqual(chosen, ids);
+  }
+  assert.deepEqual(logged, []);
+});
+
+test('recognizes the generated Secret of format 3, and its set', async () => {
+  const { setWithGeneratedSecret: set, generatedSecret } = fixture('cluster', 'format-3') as Record<
+    string,
+    AnySet
+  >;
+  assert.deepEqual(findGeneratedSecret(set ?? {}), { name: 'db-credentials', keys: ['password'] });
+  const api = new FakeApi();
+  api.put('StatefulSet', 'db', set ?? {}, { metadata: { uid: 'db' } });
+  api.put('Secret', 'db-credentials', generatedSecret ?? {});
+  assert.equal(await api.run(await api.plan(deleting('nothing', db))), '');
+  assert.deepEqual(api.writes, ['DELETE db', 'DELETE db-credentials']);
+});
+
+test('reads the count that format 5 notes on a stopped set', () => {
+  const { stoppedSet } = fixture('cluster', 'format-5') as { stoppedSet: AnySet };
+  assert.equal(readNote(stoppedSet)?.replicas, 5);
 });
 
 test('rebuilds the base of an unsaved edit of format 4', async () => {

@@ -124,10 +124,13 @@ suite('a check that fails', { concurrency: 3 }, () => {
   });
 
   test('puts data at risk if it may hide the volume snapshots of a deleted namespace', async (t) => {
-    const { here, client, fail } = await start(t, { spec: noClaims });
-    const namespace = simple('Namespace', here.namespace);
+    const { client, fail } = await start(t, { spec: noClaims });
+    await using empty = await Scenario.start(cluster, 'empty');
     fail(/^GET \/apis$/);
-    const plan = await planWith(client, deleting(here.namespace, [namespace], 'data'));
+    const plan = await planWith(
+      client,
+      deleting(empty.namespace, [simple('Namespace', empty.namespace)], 'data'),
+    );
     assert.match(findHeadline(plan) ?? '', /^Data /);
   });
 

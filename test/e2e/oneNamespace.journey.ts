@@ -98,8 +98,9 @@ journey(
     await window.choose('Delete with Data');
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('clean-up');
-    await window.dialog('Delete Everything');
-    await untilPasses(async () => assert.equal((await contents()).trim(), ''), 90_000);
+    // This user can't read whether the volumes are retained, so their password stays.
+    assert.match((await window.dialog('Delete Everything')).detail, /keeps Secret mongodb-root/);
+    await untilPasses(async () => assert.equal((await contents()).trim(), 'secret/mongodb-root'), 90_000);
     await welcomes(/^No StatefulSets or DaemonSets/);
     await untilPasses(async () => assert.deepEqual(await window.labels('Nodes'), ["Can't show nodes"]));
     assert.partialDeepStrictEqual(await cluster.get('namespace', namespace), {

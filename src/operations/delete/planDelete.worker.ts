@@ -16,7 +16,7 @@ import {
   stepObject,
   types,
 } from '../../plans/model/item.ts';
-import type { ClusterState } from '../../plans/model/model.ts';
+import { type ClusterState, isUnchecked } from '../../plans/model/model.ts';
 import { stepObjects } from '../../plans/model/refs.ts';
 import { deletesClaims, isTemplateClaim } from '../../plans/model/sets.ts';
 import { predict } from '../../plans/preflight/predict.worker.ts';
@@ -61,7 +61,9 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
     (item) => !hasType(item, types.Namespace) || !keptNamespaces.some(({ name }) => name === item.name),
   );
   const { model } = (await predict(snapshot, objects.map(deletion))).healed;
-  const secrets = await findUnusedSecrets(snapshot, sets, model, passwords);
+  const unused = await findUnusedSecrets(snapshot, sets, model, passwords);
+  // A volume that can't be read may be retained.
+  const secrets = isUnchecked(snapshot, types.Volume) ? [] : unused;
   const reasons = risks
     .filter(({ code }) => code === 'namespace-kept')
     .map((risk) => describeRisk(risk).message);
@@ -92,7 +94,7 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
     earlierSets.length > 0
       ? deletedPasswordsOf(simulate(snapshot, steps).healed.model, earlierSets, operation.retainVolumes)
       : [];
-  return { steps, kept: passwords, risks: [...risks, ...lostPasswords] };
+  return { steps, kept: [...passwords, ...remaining(unused, steps)], risks: [...risks, ...lostPasswords] };
 }
 
 /** Leaves out the Secrets that the steps delete, by name or with their namespace. */

@@ -22,8 +22,7 @@ const OTHER_USERS = [types.Pod, types.Deployment, types.CronJob];
 
 /**
  * Returns the Secrets that *Apply Manifest* has generated for these sets, and that nothing needs after their
- * deletion with all data, which `model` predicts. A Secret whose users or volumes can't be listed counts as
- * needed.
+ * deletion with all data, which `model` predicts. A Secret whose users can't be listed counts as needed.
  * @param retained the Secrets that a retained volume needs
  */
 export async function findUnusedSecrets(
@@ -32,7 +31,6 @@ export async function findUnusedSecrets(
   model: Model,
   retained: readonly ObjectRef[],
 ): Promise<readonly SimulatedObject[]> {
-  if (isUnchecked(snapshot, types.Volume)) return [];
   const deleted = new Set(model.deleted().map(({ uid }) => uid));
   const stays = (item: SimulatedObject): boolean =>
     !deleted.has(item.uid) && !item.isTerminating && !(isPod(item) && item.hasEnded);

@@ -35,11 +35,11 @@ async function start(t: TestContext) {
     kubectl: (...args: string[]) => cluster.must(['-n', here.namespace, ...args]),
     scale: (set: SetRef, replicas: number) => perform(worker, { type: 'scale', set, replicas }),
     noteOf: async (name: string) => (await here.set(name)).metadata.annotations?.['kubesets/stopped'],
-    async apply(name: string, replicas: number): Promise<SetRef> {
+    apply: async (name: string, replicas: number): Promise<SetRef> => {
       await perform(worker, applying(here.namespace, written(here.manifest(name, { replicas }))));
       return here.ready(name);
     },
-    async proposal(name: string): Promise<string> {
+    proposal: async (name: string): Promise<string> => {
       const { proposed } = await worker.client.request(planRequests.readCounts, {
         set: await here.ready(name),
       });

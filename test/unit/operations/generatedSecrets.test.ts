@@ -317,6 +317,7 @@ describe('Delete', () => {
   };
   const retentions: Record<string, readonly [Operation, (api: FakeApi) => void]> = {
     'a volume is retained': [ofManifest, retain],
+    "the volumes can't be read": [ofManifest, denyVolumes],
     'the files have its namespace, and a volume is retained': [withNamespace, retain],
     'the set is already gone, and a volume is retained': [
       withNamespace,

@@ -6,6 +6,7 @@ type RenderRule = Omit<Rule, 'check' | 'kinds'>;
 
 export const renderFailed: RenderRule = { code: 'render-failed', severity: 'error', basis: 'runtime' };
 export const upgradeFails: RenderRule = { code: 'upgrade-fails', severity: 'error', basis: 'api' };
+export const upgradeData: RenderRule = { code: 'upgrade-data', severity: 'warning', basis: 'runtime' };
 export const versionImmutable: RenderRule = {
   code: 'version-immutable',
   severity: 'warning',
@@ -17,4 +18,4 @@ export const valueMisspelled: RenderRule = {
   basis: 'runtime',
 };
 
-export const renderRules = [renderFailed, upgradeFails, versionImmutable, valueMisspelled];
+export const renderRules = [renderFailed, upgradeFails, upgradeData, versionImmutable, valueMisspelled];

@@ -7,22 +7,23 @@ import type { Forecast } from './prediction.ts';
 
 // Turns the data that pods meet into risks.
 
-export function* metDataRisks(forecast: Forecast): Iterable<Risk> {
-  for (const data of findMetData(forecast)) {
-    const { set, pods, otherName } = data;
-    const { namespace, name } = set;
-    const suggestsHold = canHold(forecast, set);
-    for (const difference of differencesOf(data)) yield riskOf(difference, set, suggestsHold);
-    if (otherName) yield { code: 'new-name', namespace, set: name, ...otherName };
-    const claims = pods.flatMap((pod) => pod.claims).filter(({ released }) => released.length > 0);
-    if (claims.length === 0) continue;
-    yield {
-      code: 'earlier-volume',
-      claims: [...new Set(claims.map((claim) => claim.name))],
-      volumes: [...new Set(claims.flatMap(({ released }) => released))],
-      changesClass: forecast.steps.some(({ type }) => type === 'deleteClaim'),
-    };
-  }
+export function metDataRisks(forecast: Forecast): Iterable<Risk> {
+  return findMetData(forecast).flatMap((data) => [...risksOfSet(forecast, data)]);
+}
+
+export function* risksOfSet(forecast: Forecast, data: SetData): Iterable<Risk> {
+  const { set, pods, otherName } = data;
+  const suggestsHold = canHold(forecast, set);
+  for (const difference of differencesOf(data)) yield riskOf(difference, set, suggestsHold);
+  if (otherName) yield { code: 'new-name', namespace: set.namespace, set: set.name, ...otherName };
+  const claims = pods.flatMap((pod) => pod.claims).filter(({ released }) => released.length > 0);
+  if (claims.length === 0) return;
+  yield {
+    code: 'earlier-volume',
+    claims: [...new Set(claims.map(({ name }) => name))],
+    volumes: [...new Set(claims.flatMap(({ released }) => released))],
+    changesClass: forecast.steps.some(({ type }) => type === 'deleteClaim'),
+  };
 }
 
 export function differencesOf({ pods }: SetData): readonly Difference[] {

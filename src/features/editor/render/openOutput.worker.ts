@@ -21,7 +21,7 @@ import type {
   UpgradeCheck,
   UpgradeResult,
 } from './protocol.ts';
-import { upgradedObjects, type UpgradeFinding, upgradeFindings } from './upgrade.ts';
+import { dataFindings, upgradedObjects, type UpgradeFinding, upgradeFindings } from './upgrade.ts';
 
 /** The limits for what the extension host gets from one output. */
 const MAX_FINDINGS = 500;
@@ -47,6 +47,11 @@ export class OpenOutput {
 
   get text(): string {
     return this.#output.text;
+  }
+
+  /** True unless a source was skipped, so that the release may have further objects. */
+  get isComplete(): boolean {
+    return this.#output.skippedSources.length === 0;
   }
 
   get chart(): ChartOutput | undefined {
@@ -138,8 +143,8 @@ export class OpenOutput {
     const uncertainty = hasValues
       ? undefined
       : l10n.t('If the release has more values than values.yaml, run Select Values Files.');
-    return this.#verdicts
-      .flatMap(([object, verdict]) => upgradeFindings(object, verdict))
+    return [upgradeFindings, dataFindings]
+      .flatMap((find) => this.#verdicts.flatMap(([object, verdict]) => find(object, verdict)))
       .map((finding) => withUncertainty(finding, uncertainty));
   }
 

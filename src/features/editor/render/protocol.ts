@@ -124,10 +124,12 @@ export interface UpgradeResult {
   readonly live?: string;
   /** The reasons why the upgrade would fail. Absent if the server wasn't asked, or couldn't answer. */
   readonly refusals?: readonly FieldCause[];
+  /** The risks to the data of its pods. */
+  readonly warnings?: readonly FieldCause[];
 }
 
 export interface UpgradeCheck {
-  /** The first reason why the upgrade would fail. */
+  /** The first reason why the upgrade would fail, or else its first risk to data. */
   readonly failure: string | undefined;
   /** The number of objects in the chart, and of those that the server has checked. */
   readonly total: number;

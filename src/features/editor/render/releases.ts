@@ -1,7 +1,8 @@
 import { addTo } from '../../../base/multiMap.ts';
 import { PLACEHOLDER } from '../../../render/helm/releaseName.ts';
+import type { Release } from '../../../render/protocol.ts';
 import type { SetObject } from '../../../state/objects/objects.ts';
-import type { ChartSet, LiveRelease } from './protocol.ts';
+import type { ChartSet, LiveRelease, ObjectName } from './protocol.ts';
 
 /** Returns the releases that have a set of a chart, sorted by namespace and name. */
 export function findReleases(
@@ -22,6 +23,23 @@ export function findReleases(
   });
 }
 
+/** Returns the names of a release's StatefulSets that aren't among the objects of its next upgrade. */
+export function droppedSets(
+  release: Release,
+  objects: readonly ObjectName[],
+  sets: readonly SetObject[],
+): readonly string[] {
+  return sets
+    .filter(
+      (set) =>
+        set.kind === 'StatefulSet' &&
+        set.meta.namespace === release.namespace &&
+        releaseOf(set) === release.name,
+    )
+    .map(({ meta }) => meta.name)
+    .filter((name) => !objects.some((object) => object.kind === 'StatefulSet' && object.name === name));
+}
+
 /** Argo CD and Flux install charts, too. Only the chart's labels tell their release name. */
 function releaseOf({ manager, meta: { labels } }: SetObject): string | undefined {
   if (!manager || manager.type === 'operator') return undefined;
@@ -31,8 +49,9 @@ function releaseOf({ manager, meta: { labels } }: SetObject): string | undefined
 function isSame({ kind, name, chart }: ChartSet, set: SetObject, release: string): boolean {
   const { labels } = set.meta;
   if (kind !== set.kind) return false;
-  if (chart !== undefined && nameOf(chart) !== nameOf(labels['helm.sh/chart'] ?? labels['chart'] ?? chart))
-    return false;
+  // A new version of a chart may rename its sets.
+  const liveChart = labels['helm.sh/chart'] ?? labels['chart'];
+  if (chart !== undefined && liveChart !== undefined) return nameOf(chart) === nameOf(liveChart);
   if (name.replaceAll(PLACEHOLDER, release) === set.meta.name) return true;
   // The helper from `helm create` leaves out the chart's name if the release's name contains it.
   const rest = set.meta.name.startsWith(release) ? set.meta.name.slice(release.length) : undefined;

@@ -13,7 +13,7 @@ import {
   releaseRequests,
   type UpgradeResult,
 } from './protocol.ts';
-import { findReleases } from './releases.ts';
+import { droppedSets, findReleases } from './releases.ts';
 import { readLive, tryUpgrade } from './tryUpgrade.worker.ts';
 
 export function serveRendering({ router, sessions, log }: Services, env: Env): void {
@@ -59,9 +59,11 @@ export function serveRendering({ router, sessions, log }: Services, env: Env): v
     }),
   );
   router.on(releaseRequests.tryUpgrade, ({ id, release }, signal) =>
-    checkUpgrade(id, ({ client }, objects) => {
+    checkUpgrade(id, ({ client, store, namespaces }, objects) => {
       const sent = objects.map((object) => ({ ...nameOf(object), text: JSON.stringify(object.toJs()) }));
-      return tryUpgrade(client, release, sent, { signal, log });
+      const isComplete = outputs?.open.get(id)?.isComplete;
+      const dropped = isComplete ? droppedSets(release, sent, store.sets(namespaces)) : [];
+      return tryUpgrade(client, release, sent, { signal, log, dropped });
     }),
   );
 }

@@ -15,6 +15,7 @@ import { FATAL } from '../../../plans/steps/helpers/clientSideApply.worker.ts';
 import type { Release } from '../../../render/protocol.ts';
 import type { ObjectName, UpgradeResult } from './protocol.ts';
 import { IMMUTABLE } from './upgrade.ts';
+import { findDataWarnings } from './upgradeData.worker.ts';
 
 interface Options {
   readonly signal: AbortSignal;
@@ -51,15 +52,16 @@ export function readLive(
 /**
  * Sends each object as Helm would in an upgrade, but as a dry run. An object has no `refusals` if the user
  * may not change it, or if its kind or namespace doesn't exist yet.
+ * `dropped` are the release's StatefulSets that the chart no longer has.
  * @throws UserError if the server can't be reached
  */
-export function tryUpgrade(
+export async function tryUpgrade(
   client: Client,
   release: Release,
   objects: readonly ManifestObject[],
-  { signal, log }: Options,
+  { signal, log, dropped }: Options & { readonly dropped: readonly string[] },
 ): Promise<readonly UpgradeResult[]> {
-  return checkEach(objects, log, async (object) => {
+  const verdicts = await checkEach(objects, log, async (object) => {
     const { path } = await objectPath(client, object, release.namespace, signal);
     const live = await getObject(client, path, signal);
     const verdict = compared(live, object, release);
@@ -67,6 +69,12 @@ export function tryUpgrade(
     const refusals = await unlessRefused(dryRun(client, path, object, live, signal), object, log);
     return refusals ? { ...verdict, refusals } : verdict;
   });
+  const warnings = await unlessRefused(
+    findDataWarnings(client, release, objects, dropped, signal),
+    { kind: 'release', name: release.name },
+    log,
+  );
+  return verdicts.map((verdict, i) => ({ ...verdict, warnings: warnings?.[i] }));
 }
 
 async function checkEach<T extends ObjectName>(
@@ -80,7 +88,11 @@ async function checkEach<T extends ObjectName>(
 }
 
 /** Returns undefined if a request fails only for this object, for example for lack of permission. */
-function unlessRefused<T>(request: Promise<T>, { kind, name }: ObjectName, log: Log): Promise<T | undefined> {
+function unlessRefused<T>(
+  request: Promise<T>,
+  { kind, name }: Pick<ObjectName, 'kind' | 'name'>,
+  log: Log,
+): Promise<T | undefined> {
   return request.catch((error: unknown) => {
     if (!(error instanceof UserError) || FATAL.includes(error.code)) throw error;
     log('debug', `Can't check the upgrade of ${kind} ${name}: ${logText(error)}`);

@@ -16,7 +16,7 @@ import {
 } from '../../../manifests/yaml/nodes.ts';
 import { type KubeObject, parse } from '../../../manifests/yaml/parse.ts';
 import type { ChartOutput } from '../../../render/helm/chartOutput.ts';
-import { upgradeFails } from '../../../render/rules.ts';
+import { upgradeData, upgradeFails } from '../../../render/rules.ts';
 import { isSetKind } from '../../../state/objects/refs.ts';
 import type { UpgradeRemedy, UpgradeResult } from './protocol.ts';
 
@@ -93,6 +93,19 @@ export function upgradeFindings(
             ),
       })),
   ];
+}
+
+export function dataFindings(
+  object: KubeObject,
+  { warnings = [] }: UpgradeResult,
+): readonly UpgradeFinding[] {
+  const base = { ...upgradeData, document: object.document.index };
+  return warnings.map(({ field, message }) => ({
+    ...base,
+    range: findFieldRange(object, field),
+    path: field,
+    message,
+  }));
 }
 
 /** Returns whether a new set would adopt the live pods and their data. Pods can't get new volumes. */

@@ -12,14 +12,14 @@ import {
   describePlace,
   dialogText,
   dialogTitle,
-  isDangerous,
   fittingLines,
+  isDangerous,
   isRoutine,
   withSelection,
 } from '../plans/dialog/dialogText.ts';
 import type { Known } from '../plans/dialog/effectsText.ts';
 import { gravestAction } from '../plans/dialog/extrasText.ts';
-import { findRefusal, deletesData, planText } from '../plans/dialog/planText.ts';
+import { deletesData, findRefusal, planText } from '../plans/dialog/planText.ts';
 import { sentences } from '../plans/dialog/riskType.ts';
 import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
 import { objectLabel } from '../plans/model/changeText.ts';

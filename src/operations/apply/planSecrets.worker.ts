@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../base/errors.ts';
 import { sentence } from '../../base/text.ts';
-import { secretCreators } from '../../domain/secrets.ts';
+import { secretsCreatedBy } from '../../domain/secrets.ts';
 import { dryRun } from '../../kube/api/api.ts';
 import { isUnanswered } from '../../kube/api/failedReads.ts';
 import { assertPathSegment } from '../../kube/api/paths.ts';
@@ -15,7 +15,6 @@ import type { Trial } from '../../plans/steps/helpers/clientSideApply.worker.ts'
 import { parseDocument, withoutNulls } from '../../plans/steps/helpers/parseDocument.ts';
 import { permissionOn } from '../../plans/steps/helpers/requests.worker.ts';
 import { findGeneratedSecret } from '../../state/needs/references.ts';
-import { fieldsOf } from '../../systems/container.ts';
 
 interface WantedSecret {
   readonly object: StepObject;
@@ -58,10 +57,7 @@ function findWanted(trials: readonly Trial[], defaultNamespace: string): readonl
 /** Returns the names of the Secrets that a document defines, or asks an operator for. */
 function definedSecrets(object: Trial['object']): readonly string[] {
   if (hasType(object, types.Secret)) return [object.name];
-  return secretCreators
-    .filter(([kind]) => kind === object.kind)
-    .map(([, path]) => path.reduce<unknown>((value, field) => fieldsOf(value)[field], parseDocument(object)))
-    .filter((name) => typeof name === 'string');
+  return secretsCreatedBy(object.kind, parseDocument(object));
 }
 
 async function planSecret(snapshot: Snapshot, { object, keys, isDeferred }: WantedSecret): Promise<Draft> {

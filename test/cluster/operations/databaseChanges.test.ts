@@ -63,7 +63,9 @@ const mongo = (tag: string, more: SetOptions = {}): SetOptions => ({
 });
 const messageOf = ({ risks }: Plan, code: string) => risks.find((risk) => risk.code === code)?.message ?? '';
 const dataRisks = (plan: Plan) =>
-  riskCodes(plan).filter((code) => ['database-version', 'new-name'].includes(code));
+  riskCodes(plan).filter((code) =>
+    /^(?:database-version|new-name|data-setting|earlier-volume|.*password.*|unchecked-version)$/.test(code),
+  );
 
 describe('a change of version', () => {
   test("an upgrade and its rollback name both series, and Enter doesn't confirm", async (t) => {
@@ -91,7 +93,7 @@ describe('a change of version', () => {
     assert.match(messageOf(back, 'database-version'), /downgrades db .* MongoDB 8.0 may not read the data/);
   });
 
-  test('rolling back an upgrade that was never ready gets no warning', async (t) => {
+  test('rolling back an upgrade that has started warns, even if it was never ready', async (t) => {
     const { here, worker } = await start(t);
     const set = await here.create('db', mongo('8'));
     const containers = [{ name: 'main', image: 'mongo:9', ...mounting('/data/db') }];
@@ -102,7 +104,7 @@ describe('a change of version', () => {
       'the new pod',
       async () => (await here.pods('db'))[0]?.spec?.containers?.[0]?.image === 'mongo:9',
     );
-    assert.deepEqual(dataRisks(await planOf(worker, { type: 'rollBack', set })), []);
+    assert.deepEqual(dataRisks(await planOf(worker, { type: 'rollBack', set })), ['database-version']);
   });
 
   test('compares with the image that the pods run, and warns for a stopped set, too', async (t) => {
@@ -193,8 +195,8 @@ test('shards with one selector get no warning if they are applied together', asy
 
 describe('scaffolds', { concurrency: 3 }, () => {
   for (const system of catalogue('StatefulSet')) {
-    test(`${system.title}: no warning for a second apply, a patch release or a second scaffold`, async (t) => {
-      const { here, apply, plan } = await start(t);
+    test(`${system.title}: no warning for a restart, a second apply, a patch, a mirror or a second scaffold`, async (t) => {
+      const { here, worker, apply, plan } = await start(t);
       const { namespace } = here;
       const textOf = (name: string) => scaffold(system, { name, namespace }, randomBytes, [namespace]).text;
       const objects = (text: string) => loadAll(text) as Manifest[];
@@ -206,7 +208,10 @@ describe('scaffolds', { concurrency: 3 }, () => {
         (_, start: string, series: string) => `${start}${series}${series.includes('.') ? '' : '.0'}.99`,
       );
       assert.notEqual(next, text);
-      for (const changed of [text, next, textOf('second')])
+      const mirrored = next.replaceAll(/(?<=image: )(?:[\w-]+\.[\w.-]+\/)?/g, 'mirror.example/');
+      const set = { kind: 'StatefulSet', namespace, name: 'first' } as const;
+      assert.deepEqual(dataRisks(await planOf(worker, { type: 'restart', sets: [set] })), []);
+      for (const changed of [text, next, mirrored, textOf('second')])
         assert.deepEqual(dataRisks(await plan(...objects(changed))), []);
     });
   }

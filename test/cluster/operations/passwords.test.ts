@@ -146,3 +146,27 @@ test('advises Roll Back only if more than a restart has changed the template tha
   assert.doesNotMatch(await remedyAfterRestart('restarted', 'db:1'), /Roll Back|Revisions/);
   assert.match(await remedyAfterRestart('upgraded', 'db:2'), /Roll Back/);
 });
+
+test('warns if an operator is about to overwrite the password', async () => {
+  const group = 'secrets.example';
+  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+  const spec = {
+    group,
+    scope: 'Namespaced',
+    names: { kind: 'ExternalSecret', plural: 'externalsecrets' },
+    versions: [{ name: 'v1', served: true, storage: true, schema }],
+  };
+  const definition = {
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: `externalsecrets.${group}` },
+    spec,
+  };
+  const external = (name: string) => here.object(`${group}/v1`, 'ExternalSecret', name, { spec: {} });
+  await start(database('taken', fromKey('taken')));
+  await performWith(client, applying(namespace, written(definition), written(external('other'))));
+  assert.equal(await advice(external('unused')), '');
+  assert.equal(await advice(external('taken')), 'warning');
+  await performWith(client, applying(namespace, written(external('taken'))));
+  assert.equal(await advice({ ...external('taken'), spec: { refreshInterval: '1h' } }), '');
+});

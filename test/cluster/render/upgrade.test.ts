@@ -86,7 +86,7 @@ async function install(t: TestContext, files: Files, ...flags: readonly string[]
     await rendering.checkUpgrade(new CancellationTokenSource().token);
     return findingsOf(rendering);
   };
-  return { name, folder, upgrade, compare, check };
+  return { name, folder, upgrade, open, compare, check };
 }
 
 /** Returns the findings about the upgrade as `line text → message`. */
@@ -332,4 +332,34 @@ test('lookups for an open file send only names that the cluster has listed', asy
     requests.filter((one) => one.includes(PRIVATE)),
     [],
   );
+});
+
+/** Returns the findings about data after Check Upgrade with Cluster, for a release with a pod and its volume. */
+async function dataFindings(t: TestContext, before: string, next: string): Promise<readonly string[]> {
+  const files = (text: string): Files => ({
+    'Chart.yaml': original['Chart.yaml'] ?? '',
+    'values.yaml': '{}\n',
+    'templates/set.yaml': text.replace('metadata:\n', '$&  labels: { chart: db-1.0.0 }\n'),
+  });
+  const { name, folder, open } = await install(t, files(before));
+  await here.ready(`${name}-cache`);
+  await writeFiles(folder, files(next));
+  const rendering = await open();
+  await rendering.checkUpgrade(new CancellationTokenSource().token);
+  const findings = rendering.report.findings.filter(({ code }) => code === 'upgrade-data');
+  return findings.map(({ message }) => message.replaceAll(name, 'shop'));
+}
+
+const { correct: cache = '', incorrect: renamed = '' } = readRuleDocs().get('upgrade-data') ?? {};
+const redis = (tag: string): string => cache.replace('registry.example/cache:1.0', `redis:${tag}`);
+
+test('warns of a renamed StatefulSet, whose release it still finds', async (t) => {
+  assert.deepEqual(await dataFindings(t, cache, renamed), [
+    'The upgrade deletes StatefulSet shop-cache, whose data is in data-shop-cache-0. shop-orders starts without that data.',
+  ]);
+});
+
+test('warns of a downgrade, but not of a patch', async (t) => {
+  assert.match((await dataFindings(t, redis('8.2.1'), redis('7.4.1'))).join(), /^This downgrades shop-cache/);
+  assert.deepEqual(await dataFindings(t, redis('8.2.1'), redis('8.2.2')), []);
 });

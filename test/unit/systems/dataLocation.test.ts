@@ -838,7 +838,6 @@ describe('a changed template', () => {
       ],
       'sets PGDATA': [postgres, { ...postgres, ...env('PGDATA', `${PG}/data/pg`) }],
       'sets a flag': [mongo, { ...mongo, ...args('--dbpath', '/data/db/new') }],
-      'switches to Bitnami': [mongo, container('bitnami/mongodb:8', 'data:/bitnami/mongodb')],
       'leaves the mount only to a sidecar': [
         [mongo, sidecar],
         [container('mongo:8'), sidecar],
@@ -861,8 +860,17 @@ describe('a changed template', () => {
         container('zookeeper:3.9', 'a:/data b:/datalog', env('ZOO_DATA_LOG_DIR', '/log')),
       ],
       'takes PGDATA from another key': [fromKey('x'), fromKey('y')],
-      'switches to an unknown image': [postgres, { ...postgres, image: 'rhel9/postgresql-16' }],
       'adds a flag': [plain, app('data:/data', args('--storage.path=/other'))],
+    },
+    'database-version?': {
+      'pins a digest': [postgres, { ...postgres, image: 'postgres@sha256:0' }],
+      'pins a version': [container('postgres', `data:${PG}`), container('postgres:18', `data:${PG}`)],
+    },
+    'database-version?,data-unmounted': {
+      'switches to Bitnami': [mongo, container('bitnami/mongodb:8', 'data:/bitnami/mongodb')],
+    },
+    'database-version?,data-unmounted?': {
+      'switches to an unknown image': [postgres, { ...postgres, image: 'rhel9/postgresql-16' }],
     },
     'database-version,data-unmounted': {
       'upgrades to PostgreSQL 18': [postgres, container('postgres:18', `data:${PG}`)],
@@ -901,8 +909,6 @@ describe('a changed template', () => {
       'removes a socket': [app('data:/data run:/host'), plain],
       'adds an unrelated path': [plain, app('data:/data', env('JAVA_HOME', '/jdk'))],
       'uses a mirror': [mongo, { ...mongo, image: 'example.org/mongo:8' }],
-      'pins a digest': [postgres, { ...postgres, image: 'postgres@sha256:0' }],
-      'pins a version': [container('postgres', `data:${PG}`), container('postgres:18', `data:${PG}`)],
       'corrects the name of a claim': [app('missing:/data'), app('a:/data')],
     },
   };

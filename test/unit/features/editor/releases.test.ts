@@ -24,8 +24,12 @@ test('finds a release by the name of its set', () => {
   assert.equal(found('shop-redis-master', { labels }), 'data/shop');
 });
 
+test("finds a release whose set had another name by the chart's label", () => {
+  assert.equal(found('shop-master', helm('shop')), 'data/shop');
+  assert.equal(found('shop-master', { annotations: helm('shop').annotations }), '');
+});
+
 test('ignores the sets of other charts, and sets without a release', () => {
   assert.equal(found('shop-redis-master', helm('shop', 'redis-cluster-1.0.0')), '');
-  assert.equal(found('shop-master', helm('shop')), '');
   assert.equal(found('shop-redis-master', { labels: { 'app.kubernetes.io/instance': 'shop' } }), '');
 });

@@ -18,7 +18,7 @@ export const secretCreators: readonly Field[] = [
   ['OnePasswordItem', ['metadata', 'name']],
 ];
 
-/** Returns the names of the Secrets that a custom resource, which is given as JSON, may ask an operator for. */
+/** Returns the names of the Secrets that a custom resource, given as JSON, may ask an operator for. */
 export function secretsCreatedBy(kind: string, resource: unknown): readonly string[] {
   const fieldOf = (value: unknown, field: string): unknown =>
     (value as Record<string, unknown> | null)?.[field];

@@ -21,8 +21,8 @@ export type ImageDifference =
 type Program = Parameters<typeof isBitnami>[0];
 
 /**
- * Returns why `reader` may not read the data of `writer`, the gravest reason first. Returns nothing if that is
- * safe, or if the writer isn't a known system.
+ * Returns why `reader` may not read the data of `writer`, the gravest reason first. Returns nothing if that
+ * is safe, or if the writer isn't a known system.
  */
 export function compareImages(writer: Program, reader: Program): readonly ImageDifference[] {
   const facts = systemFacts(writer.image);

@@ -38,7 +38,7 @@ export async function readRelatedObjects(snapshot: Snapshot, change: Future): Pr
   return { operators, neighbors: neighbors.flat(), freeVolumes };
 }
 
-/** A failure isn't noted in `snapshot.unchecked`, because the volumes of bound claims may still be readable. */
+/** A failure isn't noted in `snapshot.unchecked`, because bound volumes may still be readable. */
 async function readFreeVolumes(snapshot: Snapshot, change: Future): Promise<RelatedObjects['freeVolumes']> {
   try {
     const listed = await snapshot.listIfAllowed(types.Volume, undefined, isFreeVolume, snapshot.checker);

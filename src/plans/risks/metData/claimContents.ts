@@ -7,6 +7,9 @@ import { claimTemplatesOf, deletesClaims, isTemplateClaim } from '../../model/se
 import type { Future } from '../../simulation/future.ts';
 import type { Forecast } from '../prediction.ts';
 
+type Claim = Json<V1PersistentVolumeClaim>;
+type Volume = Json<V1PersistentVolume>;
+
 export interface ClaimContents {
   readonly name: string;
   /**
@@ -20,39 +23,44 @@ export interface ClaimContents {
 
 /** Returns what a claim of a set holds after the change. */
 export function findContents(
-  { model, related }: Forecast,
+  { model, related: { freeVolumes } }: Forecast,
   set: SetItem,
   hasExisted: boolean,
   name: string,
 ): ClaimContents {
   const { namespace } = set;
   const claim = model.named(types.Claim, namespace, name);
-  const contents = (holds: ClaimContents['holds'], released: readonly string[] = []) => ({
-    name,
-    holds,
-    released,
-  });
-  if (!claim && isUnchecked(model.state, types.Claim, namespace))
-    return contents(hasExisted ? 'data' : 'anything');
-  // The pods of a new set can't use a claim that is being deleted.
-  const isUsable = claim !== undefined && (hasExisted || !claim.isTerminating);
   const template = set.raw.spec?.volumeClaimTemplates?.find(({ metadata }) =>
     isTemplateClaim(name, set, [metadata?.name ?? '']),
   );
-  const { spec = {} }: Json<V1PersistentVolumeClaim> = (isUsable ? claim.raw : template) ?? {};
-  if (spec.volumeName !== undefined || spec.dataSource || spec.dataSourceRef) return contents('data');
-  if (isUnchecked(model.state, types.Claim, namespace)) return contents(hasExisted ? 'data' : 'anything');
-  if (!related.freeVolumes) return contents('unchecked');
+  // The pods of a new set can't use a claim that is being deleted.
+  const isUsable = claim !== undefined && (hasExisted || !claim.isTerminating);
+  const { spec = {} }: Claim = (isUsable ? claim.raw : template) ?? {};
+  if ((spec.volumeName ?? spec.dataSource ?? spec.dataSourceRef) !== undefined)
+    return { name, holds: 'data', released: [] };
+  if (isUnchecked(model.state, types.Claim, namespace))
+    return { name, holds: hasExisted ? 'data' : 'anything', released: [] };
+  if (!freeVolumes) return { name, holds: 'unchecked', released: [] };
+  return {
+    name,
+    ...findVolumes(
+      { metadata: { namespace, name }, spec },
+      freeVolumes.map(({ raw }) => raw),
+    ),
+  };
+}
 
-  const volumes = related.freeVolumes.map(({ raw }): Json<V1PersistentVolume> => raw);
-  const named = { metadata: { namespace, name } };
-  if (volumes.some((volume) => isReserved(volume, named) && !volume.spec?.claimRef?.uid))
-    return contents('data');
-  const released = volumes.filter((volume) => isEarlierVolume(volume, named));
-  const fits = (volume: Json<V1PersistentVolume>): boolean =>
-    !volume.spec?.claimRef && (volume.spec?.storageClassName ?? '') === (spec.storageClassName ?? '');
-  const names = released.map(({ metadata }) => metadata?.name ?? '');
-  return contents(volumes.some(fits) ? 'anything' : 'nothing', names);
+/** Returns what an unbound claim can get from the existing volumes, and which of them it leaves behind. */
+function findVolumes(claim: Claim, volumes: readonly Volume[]): Omit<ClaimContents, 'name'> {
+  if (volumes.some((volume) => isReserved(volume, claim) && !volume.spec?.claimRef?.uid))
+    return { holds: 'data', released: [] };
+  const fits = ({ spec = {} }: Volume): boolean =>
+    !spec.claimRef && (spec.storageClassName ?? '') === (claim.spec?.storageClassName ?? '');
+  const released = volumes.filter((volume) => isEarlierVolume(volume, claim));
+  return {
+    holds: volumes.some(fits) ? 'anything' : 'nothing',
+    released: released.map(({ metadata }) => metadata?.name ?? ''),
+  };
 }
 
 /**
@@ -73,7 +81,7 @@ export function needsFreeVolumes({ model, rollouts }: Future): boolean {
 }
 
 export function isFreeVolume({ raw, isTerminating }: SimulatedObject): boolean {
-  return !isTerminating && (raw as Json<V1PersistentVolume>).status?.phase !== 'Bound';
+  return !isTerminating && (raw as Volume).status?.phase !== 'Bound';
 }
 
 /** Returns the listed volumes as the change leaves them, and those that it creates. */

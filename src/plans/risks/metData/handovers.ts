@@ -29,7 +29,7 @@ export interface Handover extends LastUse {
 interface LastUse {
   /** It is `nobody` if the first pod on new claims has never worked, and `unknown` if the set was deleted. */
   readonly writer: PodSpec | 'nobody' | 'unknown';
-  /** The specs that may have used the volumes instead. `unknown` means that the claims are older than the set. */
+  /** The specs that may have used the volumes instead, or `unknown` if the claims are older than the set. */
   readonly alternatives: readonly PodSpec[] | 'unknown';
 }
 
@@ -98,7 +98,7 @@ function isReplacedByChange({ model, set }: Rollout, pod: PodItem): boolean {
 /** The controller creates a pod right after its claims. */
 const CLAIM_TO_POD_MS = 5_000;
 
-/** What the pods and revisions of a set tell about its past. Kubernetes keeps no record of who used a volume. */
+/** What the pods and revisions of a set tell about its past. Nothing records who used a volume. */
 class History {
   readonly #rollout: Rollout;
   readonly #old: SetItem | undefined;
@@ -181,8 +181,8 @@ function hasBeenReady({ isReady, readySince, unsettled }: PodItem): boolean {
 }
 
 /**
- * Adds the images that were changed in the pod itself. Admission may only move an image to a mirror or pin it,
- * and a repair replaces it with one that never runs.
+ * Adds the images that were changed in the pod itself. Admission may only move an image to a mirror or pin
+ * it, and a repair replaces it with one that never runs.
  */
 function withImagesOf(pod: PodItem, spec: PodSpec): PodSpec {
   const containers = spec.containers?.map((container) => {
@@ -197,16 +197,18 @@ function withImagesOf(pod: PodItem, spec: PodSpec): PodSpec {
 }
 
 /** Returns whether each server of an attempt has never started, or refuses the data without touching it. */
-function leavesDataAlone({ unsettled }: PodItem, writer: PodSpec, attempt: PodSpec): boolean {
+function leavesDataAlone(pod: PodItem, writer: PodSpec, attempt: PodSpec): boolean {
   return (attempt.containers ?? []).every(({ name, image = '' }) => {
     const facts = systemFacts(image);
-    const status = unsettled?.status?.containerStatuses?.find((other) => other.name === name);
-    const hasStarted = status
-      ? !status.state?.waiting || Boolean(status.lastState?.terminated ?? status.restartCount)
-      : unsettled?.status?.phase !== 'Pending';
     const { image: before = '' } = writer.containers?.find((other) => other.name === name) ?? {};
-    if (!hasStarted || !(facts ?? systemFacts(before))) return true;
+    if (!hasStarted(pod, name) || !(facts ?? systemFacts(before))) return true;
     const [difference, another] = compareImages({ image: before }, { image });
     return facts?.data?.refusesOtherSeries === true && difference?.type === 'version' && !another;
   });
+}
+
+function hasStarted({ unsettled }: PodItem, container: string | undefined): boolean {
+  const status = unsettled?.status?.containerStatuses?.find(({ name }) => name === container);
+  if (!status) return unsettled?.status?.phase !== 'Pending';
+  return !status.state?.waiting || Boolean(status.lastState?.terminated ?? status.restartCount);
 }

@@ -47,7 +47,7 @@ export function findOtherName(forecast: Forecast, set: SetItem): OtherName | und
   };
 }
 
-/** Returns the namespaces whose Services {@link findOtherName} needs, besides those that the change writes. */
+/** Returns the namespaces in which {@link findOtherName} also needs the Services that stay as they are. */
 export function namespacesOfRenamedSets(future: Future): readonly string[] {
   const { model } = future;
   const renamed = model.sets.filter(
@@ -57,7 +57,7 @@ export function namespacesOfRenamedSets(future: Future): readonly string[] {
   return [...new Set(renamed.flatMap((set) => set.namespace ?? []))];
 }
 
-/** A pod of a StatefulSet, or a claim that stands for a stopped one. A claim has its set's selector as labels. */
+/** A pod of a StatefulSet, or a claim, which has the labels of its set's selector. */
 interface DataUser extends Pick<SimulatedObject, 'labels'> {
   readonly isPod: boolean;
   readonly claims: readonly string[];

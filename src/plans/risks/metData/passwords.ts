@@ -103,7 +103,7 @@ function isGeneratedKey({ raw }: SetItem, source: KeySource | undefined): source
   return source?.kind === 'Secret' && source.name === findGeneratedSecret(raw)?.name;
 }
 
-/** A generated Secret needs no reminder if it has stayed with the claims. A new one is a difference of its own. */
+/** A generated Secret needs no reminder if it has stayed with the claims. A new one has its own risk. */
 function isSettled({ forecast, set }: Start, source: KeySource | undefined, isWriterKnown: boolean): boolean {
   if (!isGeneratedKey(set, source)) return false;
   const write = writeOfGeneratedSecret(forecast, set);

@@ -62,35 +62,39 @@ export function compareSettings(
   { facts, before, after }: Sides,
 ): readonly SettingDifference[] {
   const find = objectFinders(forecast, set);
-  const [unreadBefore, unreadAfter] = [
-    unreadConfigMaps(before, find.before),
-    unreadConfigMaps(after, find.after),
-  ];
+  const unreadBefore = unreadConfigMaps(before, find.before);
+  const unreadAfter = unreadConfigMaps(after, find.after);
+  // An option can be in a ConfigMap that only one side has, and that couldn't be read.
+  const isBeforeComplete = unreadBefore.every((name) => unreadAfter.includes(name));
+  const isAfterComplete = unreadAfter.every((name) => unreadBefore.includes(name));
   return (facts.data?.lastingSettings ?? []).flatMap((setting) => {
-    const { names, isReadOnce = false, byDefault } = setting;
-    const [old, next] = [readSetting(setting, before, find.before), readSetting(setting, after, find.after)];
-    if (isSameJson(old?.value, next?.value) || (isReadOnce && !next)) return [];
-    // An option can be in a ConfigMap that only one side has, and that couldn't be read.
-    const textOf = (found: typeof old, side: Side, unread: readonly string[], others: readonly string[]) => {
-      if (found) return normalized(knownText(found.value));
-      return unread.every((name) => others.includes(name))
-        ? (byDefault?.(side.container.start) ?? '')
-        : undefined;
-    };
-    const from = textOf(old, before, unreadBefore, unreadAfter);
-    const to = textOf(next, after, unreadAfter, unreadBefore);
-    if ((from === to && to !== undefined) || (!isReadOnce && (from === '' || to === ''))) return [];
-    const [first = ''] = names;
+    const old = readSetting(setting, before, find.before, isBeforeComplete);
+    const next = readSetting(setting, after, find.after, isAfterComplete);
+    if (isHarmless(setting, old, next)) return [];
+    const [first = ''] = setting.names;
     return {
       type: 'setting',
       facts,
-      name: isOption(first) ? first.slice(2) : ((next ?? old)?.name ?? first),
-      isReadOnce,
-      isChanged: from !== undefined && to !== undefined,
-      isTurnedOn: to === 'yes',
-      source: next?.value.keys.at(-1)?.source,
+      name: isOption(first) ? first.slice(2) : (next.name ?? old.name ?? first),
+      isReadOnce: setting.isReadOnce ?? false,
+      isChanged: old.text !== undefined && next.text !== undefined,
+      isTurnedOn: next.text === 'yes',
+      source: next.value?.keys.at(-1)?.source,
     };
   });
+}
+
+interface Reading {
+  /** The name under which the setting was found. Both are absent if it has its default. */
+  readonly name?: string;
+  readonly value?: Value;
+  /** Empty if it has neither a value nor a default, and undefined if it is unknown. */
+  readonly text: string | undefined;
+}
+
+function isHarmless({ isReadOnce }: LastingSetting, old: Reading, next: Reading): boolean {
+  if (isSameJson(old.value, next.value) || (old.text !== undefined && old.text === next.text)) return true;
+  return isReadOnce ? next.value === undefined : old.text === '' || next.text === '';
 }
 
 const isOption = (name: string): boolean => name.startsWith('--');
@@ -106,13 +110,18 @@ function unreadConfigMaps({ spec }: Side, find: FindObject): readonly string[] {
   );
 }
 
-function readSetting({ names }: LastingSetting, { spec, container }: Side, find: FindObject) {
+function readSetting(
+  { names, byDefault }: LastingSetting,
+  { spec, container }: Side,
+  find: FindObject,
+  isComplete: boolean,
+): Reading {
   for (const name of names) {
     const text = isOption(name) ? readOption(name, container.start, container.files) : undefined;
     const value = text === undefined ? readValue(name, spec, container.name, find) : { text, keys: [] };
-    if (value) return { name, value };
+    if (value) return { name, value, text: normalized(knownText(value)) };
   }
-  return undefined;
+  return { text: isComplete ? (byDefault?.(container.start) ?? '') : undefined };
 }
 
 export function knownText({ text, keys }: Value): string | undefined {

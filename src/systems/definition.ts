@@ -196,6 +196,8 @@ export interface DataDefinition {
 export interface LastingSetting {
   /** Variables, and options such as `--appendonly`, which can also be keys in files. Earlier ones win. */
   readonly names: readonly string[];
+  /** Further variables, which only Bitnami's image reads. */
+  readonly bitnamiNames?: readonly string[];
   /** True if only the first start reads it. Otherwise, another value hides the data or stops the server. */
   readonly isReadOnce?: true;
   /** Without a default, it is safe to add or remove a setting that each start reads. */

@@ -40,7 +40,7 @@ export const cassandra: SystemDefinition = {
         names: ['CASSANDRA_CLUSTER_NAME'],
         byDefault: (container) => (isBitnami(container) ? 'My Cluster' : 'Test Cluster'),
       },
-      { names: ['CASSANDRA_DC', 'CASSANDRA_DATACENTER'], byDefault: () => 'dc1' },
+      { names: ['CASSANDRA_DC', 'CASSANDRA_DATACENTER'], byDefault: defaultDataCenter },
       { names: ['CASSANDRA_RACK'], byDefault: () => 'rack1' },
       { names: ['CASSANDRA_NUM_TOKENS'] },
     ],
@@ -57,6 +57,11 @@ export const cassandra: SystemDefinition = {
     url: 'https://cassandra.apache.org/doc/latest/cassandra/managing/tools/sstable/sstablescrub.html',
   },
 };
+
+/** The default snitch has a fixed name. The others read cassandra-rackdc.properties. */
+function defaultDataCenter({ env }: Container): string {
+  return (env.get('CASSANDRA_ENDPOINT_SNITCH') ?? 'SimpleSnitch') === 'SimpleSnitch' ? 'datacenter1' : 'dc1';
+}
 
 /** The rebuild in Kubernetes' tutorial has its own directory: cassandra/image in kubernetes/examples. */
 function findDataPaths({ image }: Container): DataPaths {

@@ -98,7 +98,18 @@ export const kafka: SystemDefinition = {
   data: {
     failsOnLostAndFound: ({ env }) => env.get('KAFKA_PROCESS_ROLES') !== 'controller',
     // MetaPropertiesEnsemble.java in github.com/apache/kafka
-    lastingSettings: [{ names: ['CLUSTER_ID'] }, { names: ['KAFKA_NODE_ID', 'KAFKA_BROKER_ID'] }],
+    lastingSettings: [
+      // The default is in docker/resources/common-scripts/configureDefaults.
+      {
+        names: ['CLUSTER_ID'],
+        bitnamiNames: ['KAFKA_KRAFT_CLUSTER_ID', 'KAFKA_CLUSTER_ID'],
+        byDefault: ({ image }) => (image.includes('apache/') ? '5L6g3nShT-eMCtK--X86sw' : ''),
+      },
+      {
+        names: ['KAFKA_NODE_ID', 'KAFKA_BROKER_ID'],
+        bitnamiNames: ['KAFKA_CFG_NODE_ID', 'KAFKA_CFG_BROKER_ID'],
+      },
+    ],
   },
   members: {
     findPeers: true,

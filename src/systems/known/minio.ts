@@ -12,8 +12,6 @@ export const minio: SystemDefinition = {
     {
       repositories: ['docker.io/minio/minio', 'quay.io/minio/minio'],
       findVersion,
-      // Releases have dates instead of series.
-      releaseLine: ([year]) => String(year),
       programs: ['minio', 'server'],
       dataPaths: ['/data'],
       volumes: ['/data'],

@@ -34,9 +34,15 @@ export const rabbitmq: SystemDefinition = {
     mayBeCache: true,
     // docs/access-control.md and docs/configure.md in github.com/rabbitmq/rabbitmq-website
     lastingSettings: [
-      { names: ['RABBITMQ_DEFAULT_USER'], isReadOnce: true, byDefault: () => 'guest' },
+      {
+        names: ['RABBITMQ_DEFAULT_USER'],
+        bitnamiNames: ['RABBITMQ_USERNAME'],
+        isReadOnce: true,
+        byDefault: () => 'guest',
+      },
       { names: ['RABBITMQ_DEFAULT_VHOST'], isReadOnce: true, byDefault: () => '/' },
-      { names: ['RABBITMQ_NODENAME', 'RABBITMQ_NODE_NAME'], byDefault: () => 'rabbit' },
+      { names: ['RABBITMQ_NODENAME'], bitnamiNames: ['RABBITMQ_NODE_NAME'], byDefault: () => 'rabbit' },
+      { names: ['RABBITMQ_USE_LONGNAME'], byDefault: () => 'no' },
     ],
   },
   members: { findPeers: true, isVoter: () => true },

@@ -43,7 +43,8 @@ export const redis: SystemDefinition = {
     // The comments in redis.conf, and redis-env.sh in github.com/bitnami/containers
     lastingSettings: [
       {
-        names: ['--appendonly', 'REDIS_AOF_ENABLED', 'VALKEY_AOF_ENABLED'],
+        names: ['--appendonly'],
+        bitnamiNames: ['REDIS_AOF_ENABLED', 'VALKEY_AOF_ENABLED'],
         byDefault: (container) => (isBitnami(container) ? 'yes' : 'no'),
       },
       { names: ['--dbfilename'], byDefault: () => 'dump.rdb' },

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { ifForbidden } from '../../../base/errors.ts';
 import type { FieldCause, ManifestObject, RawObject } from '../../../kube/api/types.ts';
 import type { Client } from '../../../kube/client.ts';
 import { sentences } from '../../../plans/dialog/riskType.ts';
@@ -23,7 +24,7 @@ const KINDS = [types.StatefulSet, types.DaemonSet, types.ConfigMap];
 /**
  * Returns, for each object of a chart, what a plan would say about the data of its pods.
  * @param dropped the names of the release's StatefulSets that the chart no longer has
- * @throws UserError if the server can't be reached, or one of the objects can't be read
+ * @throws UserError if the server can't be reached
  */
 export async function findDataWarnings(
   client: Client,
@@ -33,7 +34,9 @@ export async function findDataWarnings(
   signal: AbortSignal,
 ): Promise<readonly (readonly FieldCause[])[]> {
   const snapshot = new Snapshot(client, signal, false);
-  const steps = await Promise.all(objects.map((object) => stepFor(snapshot, object, release)));
+  const steps = await Promise.all(
+    objects.map((object) => stepFor(snapshot, object, release).catch(ifForbidden(undefined))),
+  );
   await snapshot.loadNamespace(release.namespace);
   const { healed } = await assess(
     snapshot,
@@ -55,13 +58,16 @@ export async function findDataWarnings(
     ({ namespace, name }) => namespace === release.namespace && dropped.includes(name),
   )) {
     const claims = claimsUsedBy(snapshot, set).filter((claim) => volumeOf(claim) !== undefined);
-    if (claims.length === 0) continue;
+    const { annotations = {} } = set.raw.metadata ?? {};
+    if (claims.length === 0 || 'helm.sh/hook' in annotations) continue;
     const names = namesText(
       claims.map(({ name }) => name),
       3,
     );
     const message = sentences(
-      l10n.t('The upgrade deletes StatefulSet {0}, whose data is in {1}.', set.name, names),
+      annotations['helm.sh/resource-policy'] === 'keep'
+        ? l10n.t('The chart no longer has StatefulSet {0}, whose data is in {1}.', set.name, names)
+        : l10n.t('The upgrade deletes StatefulSet {0}, whose data is in {1}.', set.name, names),
       at >= 0 && l10n.t('{0} starts without that data.', objects[at]?.name ?? ''),
     );
     warnings[Math.max(0, at)]?.unshift({ field: 'metadata.name', message });

@@ -54,8 +54,10 @@ export function findContents(
 function findVolumes(claim: Claim, volumes: readonly Volume[]): Omit<ClaimContents, 'name'> {
   if (volumes.some((volume) => isReserved(volume, claim) && !volume.spec?.claimRef?.uid))
     return { holds: 'data', released: [] };
+  // Without a class, the claim may yet get the default one.
+  const { storageClassName: wanted } = claim.spec ?? {};
   const fits = ({ spec = {} }: Volume): boolean =>
-    !spec.claimRef && (spec.storageClassName ?? '') === (claim.spec?.storageClassName ?? '');
+    !spec.claimRef && (wanted === undefined || (spec.storageClassName ?? '') === wanted);
   const released = volumes.filter((volume) => isEarlierVolume(volume, claim));
   return {
     holds: volumes.some(fits) ? 'anything' : 'nothing',

@@ -41,17 +41,29 @@ export function findDifferences(start: Start): readonly Difference[] {
 
 function compareWithWriter(start: Start): readonly Difference[] {
   const { old, set, handover } = start;
-  const { writer, alternatives, isDeferred } = handover;
+  const { writer, alternatives, founders = [], isDeferred } = handover;
   if (writer === 'nobody') return [];
   // A pod that stays counts only if the change itself makes a difference to the template or its settings.
   if (isDeferred && compareSpecs(start, podSpecOf(old ?? set)).length === 0) return [];
   const differences = compareSpecs(start, writer);
+  if (differences.some(isReadOnce)) {
+    // Going back to an earlier value repairs it, unless the user has changed it in the data, too.
+    const mayMatch = founders === 'nobody' || founders.some((spec) => compareSpecs(start, spec).length === 0);
+    return mayMatch ? differences.flatMap((one) => (isReadOnce(one) ? asDoubt(one) : one)) : differences;
+  }
   if (isDeferred || differences.length > 0) return differences;
   const doubts = [alternatives].flat().flatMap((spec) => compareSpecs(start, spec));
-  const doubt = doubts.find(
-    (difference) => difference.type === 'image' || difference.type === 'unknownWriter',
-  );
-  return doubt ? [{ type: 'unknownWriter', facts: doubt.facts }] : [];
+  return doubts.filter((doubt) => !isReadOnce(doubt)).flatMap(asDoubt);
+}
+
+function isReadOnce(difference: Difference): boolean {
+  return difference.type === 'password' || (difference.type === 'setting' && difference.isReadOnce);
+}
+
+/** Returns what is left of a difference if the data may just as well be the pod's own. */
+function asDoubt(difference: Difference): Difference {
+  if (difference.type === 'image') return { type: 'unknownWriter', facts: difference.facts };
+  return 'isChanged' in difference ? { ...difference, isChanged: false } : difference;
 }
 
 function compareSpecs(start: Start, writer: PodSpec | 'unknown'): readonly Difference[] {
@@ -74,7 +86,7 @@ function compareSpecs(start: Start, writer: PodSpec | 'unknown'): readonly Diffe
       const [change] = compareImages(last.start, reader.start);
       if (change)
         return [{ type: 'image', facts, images: { writer: last.image, reader: reader.image }, change }];
-      if (!last.data) return [];
+      if (!last.data) return [{ type: 'unknownWriter', facts }];
       const sides = {
         facts,
         before: { spec: before, container: last },

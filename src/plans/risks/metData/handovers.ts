@@ -9,6 +9,7 @@ import { affects } from '../../model/diff.ts';
 import { type PodItem, type SetItem, type SimulatedObject, types } from '../../model/item.ts';
 import type { Model } from '../../model/model.ts';
 import { claimTemplatesOf, revisionOf } from '../../model/sets.ts';
+import type { Revision } from '../../simulation/revisions.ts';
 import type { Rollout } from '../../simulation/rollout.ts';
 import { ordinalsOf } from '../../simulation/statefulSetController.ts';
 
@@ -27,10 +28,12 @@ export interface Handover extends LastUse {
 }
 
 interface LastUse {
-  /** It is `nobody` if the first pod on new claims has never worked, and `unknown` if the set was deleted. */
+  /** It is `nobody` if the first pod on new claims never started, and `unknown` if the set was deleted. */
   readonly writer: PodSpec | 'nobody' | 'unknown';
   /** The specs that may have used the volumes instead, or `unknown` if the claims are older than the set. */
   readonly alternatives: readonly PodSpec[] | 'unknown';
+  /** The specs that may have set up the data before the writer, or `nobody` if it may not be set up yet. */
+  readonly founders?: readonly PodSpec[] | 'nobody';
 }
 
 /** `old` is the set before the change. Without a `rollout`, the change leaves the set and its pods alone. */
@@ -112,8 +115,8 @@ class History {
     this.#proven = new Set(rollout.initialPods.filter(hasBeenReady).map(revisionOf));
   }
 
-  idOf({ writer, alternatives }: LastUse): string {
-    const specs = [writer, alternatives].flat();
+  idOf({ writer, alternatives, founders }: LastUse): string {
+    const specs = [writer, alternatives, '', founders].flat();
     return specs.map((spec) => memo(this.#ids, spec, () => this.#ids.size)).join();
   }
 
@@ -122,15 +125,22 @@ class History {
     const { revisions } = this.#rollout;
     const label = revisionOf(pod);
     const own = withImagesOf(pod, this.#specOf(label));
-    const byItself = { writer: own, alternatives: [] };
+    const numberOf = (wanted: string): number => revisions.find((one) => one.label === wanted)?.number ?? 0;
+    const earlier = revisions.filter(({ number }) => number < numberOf(label));
+    const byItself = { writer: own, alternatives: [], founders: specsOf(earlier) };
     if (this.#proven.has(label)) return byItself;
     const settled = this.#settledRevision() ?? this.#old?.raw.status?.currentRevision ?? label;
-    if (settled === label) return this.#hasNeverWorked(pod) ? { ...byItself, writer: 'nobody' } : byItself;
+    if (settled === label) {
+      if (!this.#hasNeverWorked(pod)) return byItself;
+      const hasRun = own.containers?.some(({ name }) => hasStarted(pod, name));
+      return { writer: hasRun ? own : 'nobody', alternatives: [], founders: 'nobody' };
+    }
     const writer = this.#rollout.templateOf(settled)?.spec;
     if (!writer || !leavesDataAlone(pod, writer, own)) return byItself;
-    const number = revisions.find((revision) => revision.label === settled)?.number ?? 0;
-    const later = revisions.filter((revision) => revision.number > number && revision.label !== label);
-    return { writer, alternatives: later.flatMap(({ template }) => template.spec ?? []) };
+    const later = revisions.filter(
+      (revision) => revision.number > numberOf(settled) && revision.label !== label,
+    );
+    return { writer, alternatives: specsOf(later) };
   }
 
   /** For an ordinal without a pod. It may have been stopped during any revision. */
@@ -140,7 +150,7 @@ class History {
     const writer = this.#specOf(this.#settledRevision());
     if (this.#claimsNamed(claims).some((claim) => createdAt(claim.raw) < createdAt(old.raw)))
       return { writer, alternatives: 'unknown' };
-    return { writer, alternatives: this.#rollout.revisions.flatMap(({ template }) => template.spec ?? []) };
+    return { writer, alternatives: specsOf(this.#rollout.revisions) };
   }
 
   /** Returns the last revision that has worked. Only the controller's own rollouts keep it in the status. */
@@ -165,6 +175,10 @@ class History {
     const { model, set } = this.#rollout;
     return names.flatMap((name) => model.named(types.Claim, set.namespace, name) ?? []);
   }
+}
+
+function specsOf(revisions: readonly Revision[]): readonly PodSpec[] {
+  return revisions.flatMap(({ template }) => template.spec ?? []);
 }
 
 /** Returns NaN if it is unknown, so that no comparison holds. */

@@ -1,7 +1,7 @@
 import { isSameJson } from '../../../base/json.ts';
 import { findNames } from '../../../state/needs/references.ts';
 import { type KeySource, readVariable } from '../../../state/needs/variables.ts';
-import { fieldsOf, textOf } from '../../../systems/container.ts';
+import { fieldsOf, isBitnami, textOf } from '../../../systems/container.ts';
 import type { LastingSetting } from '../../../systems/definition.ts';
 import type { SystemFacts } from '../../../systems/images.ts';
 import { readOption } from '../../../systems/lastingOptions.ts';
@@ -78,7 +78,7 @@ export function compareSettings(
       name: isOption(first) ? first.slice(2) : (next.name ?? old.name ?? first),
       isReadOnce: setting.isReadOnce ?? false,
       isChanged: old.text !== undefined && next.text !== undefined,
-      isTurnedOn: next.text === 'yes',
+      isTurnedOn: next.text?.endsWith('yes') === true && old.text !== 'yes',
       source: next.value?.keys.at(-1)?.source,
     };
   });
@@ -111,12 +111,12 @@ function unreadConfigMaps({ spec }: Side, find: FindObject): readonly string[] {
 }
 
 function readSetting(
-  { names, byDefault }: LastingSetting,
+  { names, bitnamiNames = [], byDefault }: LastingSetting,
   { spec, container }: Side,
   find: FindObject,
   isComplete: boolean,
 ): Reading {
-  for (const name of names) {
+  for (const name of isBitnami(container.start) ? [...names, ...bitnamiNames] : names) {
     const text = isOption(name) ? readOption(name, container.start, container.files) : undefined;
     const value = text === undefined ? readValue(name, spec, container.name, find) : { text, keys: [] };
     if (value) return { name, value, text: normalized(knownText(value)) };

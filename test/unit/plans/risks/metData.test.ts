@@ -24,6 +24,7 @@ const DATA_PATHS = Object.entries({
   'mysql|mariadb': '/var/lib/mysql',
   mongo: '/data/db',
   elasticsearch: '/usr/share/elasticsearch/data',
+  cassandra: '/var/lib/cassandra',
   rabbitmq: '/var/lib/rabbitmq',
   '': '/data',
 });
@@ -94,6 +95,19 @@ function staged(operation: Operation) {
     addRevision(api, 'db-b', 2, 'mysql:8.4.3');
     api.put('StatefulSet', 'db', { spec: templateOf('mysql:8.4.3'), status: { updateRevision: 'db-b' } });
     return api.plan(operation);
+  };
+}
+
+/** The only pod is as old as its claim, and has never been ready. */
+function firstPod(state: keyof typeof CONTAINER_STATES, from: Server, to: Server) {
+  return () => {
+    const api = running(from, { replicas: 1 });
+    const metadata = { creationTimestamp: '2026-01-01T00:00:00Z' };
+    api.remove('Pod', 'db-1');
+    api.put('Pod', 'db-0', { metadata });
+    api.put('Claim', 'data-db-0', { metadata });
+    fail(api, 'db-0', state);
+    return api.plan(editing(api, templateOf(to)));
   };
 }
 
@@ -185,6 +199,8 @@ const mongo = (user: string, ...args: string[]) => ({
   args,
 });
 const postgres = (env: Record<string, string>) => ({ image: 'postgres:17.2', env });
+const redisScript = (value: string) =>
+  redis('sh', '-c', `echo "appendonly ${value}" > /tmp/conf; exec redis-server /tmp/conf`);
 const digest = (letter: string) => `@sha256:${letter.repeat(64)}`;
 
 const CALM = /^calm: (?!.*Couldn't check which)/;
@@ -310,7 +326,61 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
     /^first-password/,
   ],
 
+  "appendonly after Bitnami's variable": [
+    change(
+      { ...redis(), env: { REDIS_AOF_ENABLED: 'yes' } },
+      { ...redis('--appendonly', 'yes'), env: { REDIS_AOF_ENABLED: 'yes' } },
+    ),
+    /^data-setting/,
+  ],
+  'appendonly in a script': [change(redisScript('no'), redisScript('yes')), /^data-setting: .*CONFIG SET/],
+  'appendonly in one of two files': [
+    applying(
+      () => {
+        const api = redisWithFile('appendonly no');
+        api.put('ConfigMap', 'config', { data: { 'replica.conf': 'appendonly no' } });
+        return api;
+      },
+      object('ConfigMap', 'config', {
+        data: { 'redis.conf': 'appendonly yes', 'replica.conf': 'appendonly no' },
+      }),
+    ),
+    /^data-setting: .*CONFIG SET/,
+  ],
+  'a data center for Cassandra': [
+    change('cassandra:5.0.9', {
+      image: 'cassandra:5.0.9',
+      env: { CASSANDRA_DC: 'dc1', CASSANDRA_ENDPOINT_SNITCH: 'GossipingPropertyFileSnitch' },
+    }),
+    /^data-setting/,
+  ],
+  'long names for RabbitMQ': [
+    change('rabbitmq:4.1.0', { image: 'rabbitmq:4.1.0', env: { RABBITMQ_USE_LONGNAME: 'true' } }),
+    /^data-setting/,
+  ],
+
   // History
+  'rolling back another first user': [
+    rollingBack(mongo('root'), mongo('admin'), 'running'),
+    /^calm: .*Couldn't check whether MONGO_INITDB_ROOT_USERNAME/,
+  ],
+  'starting a set that had other settings': [
+    () => {
+      const api = stopped(redis('--appendonly', 'yes'));
+      addRevision(api, 'db-0ld', 0, redis());
+      return api.plan({ type: 'scale', set: db, replicas: 2 });
+    },
+    /^calm: .*Couldn't check whether appendonly/,
+  ],
+  'a server after a container that only slept': [
+    change({ image: 'mysql:8.0.41', args: ['sleep', 'infinity'] }, 'mysql:8.0.41'),
+    /^calm: .*Couldn't check which version/,
+  ],
+  'a downgrade of a first pod that has crashed': [
+    firstPod('crashing', 'mysql:8.4.3', 'mysql:8.0.41'),
+    /^database-version/,
+  ],
+  'a user for a first pod that has crashed': [firstPod('crashing', 'mongo:8.0.4', mongo('root')), /^calm/],
   'rolling back an image that never started': [
     rollingBack('mysql:8.0.41', 'mysql:8.4.3', 'never started'),
     CALM,
@@ -328,17 +398,9 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
     },
     /^calm: .*Couldn't check which version/,
   ],
-  'correcting a first pod that never worked': [
-    () => {
-      const api = running('mysql:8.4.99', { replicas: 1 });
-      const metadata = { creationTimestamp: '2026-01-01T00:00:00Z' };
-      api.remove('Pod', 'db-1');
-      api.put('Pod', 'db-0', { metadata });
-      api.put('Claim', 'data-db-0', { metadata });
-      fail(api, 'db-0', 'never started');
-      return api.plan(editing(api, templateOf('mysql:8.0.41')));
-    },
-    /^(?!database-version)/,
+  'correcting a first pod that never started': [
+    firstPod('never started', 'mysql:8.4.99', 'mysql:8.0.41'),
+    CALM,
   ],
   'a restart during a hold': [staged({ type: 'restart', sets: [db] }), CALM],
   'a rollback before any pod is updated': [staged(rollBack), CALM],

@@ -7,22 +7,22 @@ export interface NewSetData {
   readonly set: string;
   readonly claims: readonly {
     readonly name: string;
-    readonly holds: 'nothing' | 'data' | 'unchecked' | 'anything';
+    readonly holds: 'nothing' | 'data' | 'unchecked' | 'anything' | 'prepared';
   }[];
 }
 
 /** Says whether the new StatefulSets of a plan start empty, or with existing data. */
 export function newSetsText(sets: readonly NewSetData[], maxNames = 3): string {
   const claims = sets.flatMap((set) => set.claims);
-  const withContents = (wanted: NewSetData['claims'][number]['holds']): string =>
+  const withContents = (...wanted: readonly NewSetData['claims'][number]['holds'][]): string =>
     namesText(
-      claims.filter(({ holds }) => holds === wanted).map(({ name }) => name),
+      claims.filter(({ holds }) => wanted.includes(holds)).map(({ name }) => name),
       maxNames,
       3,
     );
   const [data, anything, unchecked] = [
     withContents('data'),
-    withContents('anything'),
+    withContents('anything', 'prepared'),
     withContents('unchecked'),
   ];
   const starts = sentences(

@@ -14,9 +14,10 @@ export interface ClaimContents {
   readonly name: string;
   /**
    * - `unchecked`: the claim is new, but the PersistentVolumes couldn't be read.
-   * - `anything`: it may exist, or get a PersistentVolume that exists.
+   * - `anything`: it may get any of the available PersistentVolumes.
+   * - `prepared`: it may exist already, or gets a volume that is meant for it, and that may be empty.
    */
-  readonly holds: 'nothing' | 'data' | 'unchecked' | 'anything';
+  readonly holds: 'nothing' | 'data' | 'unchecked' | 'anything' | 'prepared';
   /** The PersistentVolumes that stayed when earlier claims of this name were deleted. */
   readonly released: readonly string[];
 }
@@ -30,16 +31,14 @@ export function findContents(
 ): ClaimContents {
   const { namespace } = set;
   const claim = model.named(types.Claim, namespace, name);
-  const template = set.raw.spec?.volumeClaimTemplates?.find(({ metadata }) =>
-    isTemplateClaim(name, set, [metadata?.name ?? '']),
-  );
   // The pods of a new set can't use a claim that is being deleted.
   const isUsable = claim !== undefined && (hasExisted || !claim.isTerminating);
-  const { spec = {} }: Claim = (isUsable ? claim.raw : template) ?? {};
-  if ((spec.volumeName ?? spec.dataSource ?? spec.dataSourceRef) !== undefined)
-    return { name, holds: 'data', released: [] };
+  const { spec = {} }: Claim = (isUsable ? claim.raw : templateOf(set, name)) ?? {};
+  const isBound = spec.volumeName !== undefined && claim !== undefined && !model.changeOf(claim).isCreated;
+  if (isBound || (spec.dataSource ?? spec.dataSourceRef)) return { name, holds: 'data', released: [] };
+  if (spec.volumeName !== undefined) return { name, holds: 'prepared', released: [] };
   if (isUnchecked(model.state, types.Claim, namespace))
-    return { name, holds: hasExisted ? 'data' : 'anything', released: [] };
+    return { name, holds: hasExisted ? 'data' : 'prepared', released: [] };
   if (!freeVolumes) return { name, holds: 'unchecked', released: [] };
   return {
     name,
@@ -50,10 +49,17 @@ export function findContents(
   };
 }
 
+function templateOf(set: SetItem, claim: string): Claim | undefined {
+  const templates = set.raw.spec?.volumeClaimTemplates ?? [];
+  return templates.find(({ metadata }) => isTemplateClaim(claim, set, [metadata?.name ?? '']));
+}
+
 /** Returns what an unbound claim can get from the existing volumes, and which of them it leaves behind. */
 function findVolumes(claim: Claim, volumes: readonly Volume[]): Omit<ClaimContents, 'name'> {
-  if (volumes.some((volume) => isReserved(volume, claim) && !volume.spec?.claimRef?.uid))
-    return { holds: 'data', released: [] };
+  const reserved = volumes.find((volume) => isReserved(volume, claim) && !volume.spec?.claimRef?.uid);
+  // Only Kubernetes adds this field, when it binds a volume.
+  if (reserved)
+    return { holds: reserved.spec?.claimRef?.resourceVersion ? 'data' : 'prepared', released: [] };
   // Without a class, the claim may yet get the default one.
   const { storageClassName: wanted } = claim.spec ?? {};
   const fits = ({ spec = {} }: Volume): boolean =>

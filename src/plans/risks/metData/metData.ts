@@ -64,9 +64,7 @@ function dataOfSet(
   }));
   const contents = members.flatMap(({ claims }) => claims);
   const startsEmpty =
-    !old &&
-    contents.length > 0 &&
-    contents.every(({ holds }) => holds === 'nothing' || holds === 'unchecked');
+    !old && contents.length > 0 && contents.every(({ holds }) => holds !== 'data' && holds !== 'prepared');
   const otherName = startsEmpty ? findOtherName(forecast, set) : undefined;
   const histories = new Map<string, readonly Difference[]>();
   const pods = members.map(({ handover, claims }) => {

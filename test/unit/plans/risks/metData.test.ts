@@ -463,8 +463,12 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
     applying(keptClaims, setNamed('db', 'mongo:8.0')),
     /^calm: .*existing data in data-db-0 is used\. Couldn't check which version/,
   ],
-  'a reserved volume': [
-    applying(withVolume('Available', ownClaim), setNamed('db')),
+  'a volume that was prepared for the claim': [
+    applying(withVolume('Available', ownClaim), generating),
+    /^calm: .*Couldn't tell whether/,
+  ],
+  'a volume that was handed back': [
+    applying(withVolume('Available', { ...ownClaim, resourceVersion: '1' }), setNamed('db')),
     /^calm: .*existing data in data-db-0 is used\.$/,
   ],
   'an available volume': [

@@ -2,7 +2,8 @@ import { hasCode } from '../../base/errors.ts';
 import { dryRun } from '../../kube/api/api.ts';
 import { isUnanswered } from '../../kube/api/failedReads.ts';
 import { combined, type Draft, patchSet } from '../../plans/draft.worker.ts';
-import { type SetItem, stepObject } from '../../plans/model/item.ts';
+import { type PodItem, type SetItem, stepObject } from '../../plans/model/item.ts';
+import { isAvailable, revisionOf } from '../../plans/model/sets.ts';
 import { STOP_NOTE } from '../../plans/model/stopNote.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { isRejection } from '../../plans/preflight/trySteps.worker.ts';
@@ -34,10 +35,17 @@ async function planNote(snapshot: Snapshot, set: SetItem, wanted: number): Promi
     object: { ...stepObject(set), generation: generation + 1 },
     group: set.uid,
     replicas: wanted === 0 ? replicas : undefined,
+    revision: commonRevision(snapshot.podsOf(set), replicas),
   };
   if (await isHarmless(snapshot, set, step)) return { steps: [step] };
   // A note that stays is outdated by the next stop.
   return { steps: [], risks: wanted === 0 ? [{ code: 'count-not-noted', name: set.name, replicas }] : [] };
+}
+
+/** Returns the revision that has written the data of all pods. At 0, the controller forgets it. */
+function commonRevision(pods: readonly PodItem[], replicas: number): string | undefined {
+  const [revision, another] = new Set(pods.map(revisionOf));
+  return pods.length === replicas && pods.every(isAvailable) && another === undefined ? revision : undefined;
 }
 
 /**

@@ -245,12 +245,11 @@ function passwordText({ title, kind, name, isChanged, creator }: NewPassword): s
 }
 
 function earlierVolumesText({ claims, volumes, changesClass }: EarlierVolumes, maxNames: number): string {
+  const names = [namesText(claims, maxNames), namesText(volumes, maxNames)];
   return sentences(
-    l10n.t(
-      'The earlier data of {0} is in {1} (Released).',
-      namesText(claims, maxNames),
-      namesText(volumes, maxNames),
-    ),
+    volumes.length === 1
+      ? l10n.t('The earlier data of {0} is in the Released PersistentVolume {1}.', ...names)
+      : l10n.t('The earlier data of {0} is in the Released PersistentVolumes {1}.', ...names),
     changesClass
       ? l10n.t('To use it, keep the storage class, and remove only the uid from the claimRef there.')
       : l10n.t('To use it, first remove only the uid from the claimRef there.'),

@@ -514,6 +514,10 @@ export function volumeOf(claim: SimulatedObject | undefined): string | undefined
   return (claim?.raw as Json<V1PersistentVolumeClaim> | undefined)?.spec?.volumeName;
 }
 
+export function isFreeVolume({ raw, isTerminating }: SimulatedObject): boolean {
+  return !isTerminating && (raw as Json<V1PersistentVolume>).status?.phase !== 'Bound';
+}
+
 export function reclaimPolicyOf(volume: SimulatedObject | undefined): string | undefined {
   return (volume?.raw as Json<V1PersistentVolume> | undefined)?.spec?.persistentVolumeReclaimPolicy;
 }

@@ -2,16 +2,20 @@ import type { AnySet } from './item.ts';
 
 /**
  * The annotation in which *Scale* notes the count of a StatefulSet that it has stopped, such as
- * `replicas=5,generation=7,uid=…`. Readers skip the fields that they don't know. It isn't JSON, because the
- * shells of Windows would drop the quotes from its kubectl command.
+ * `replicas=5,generation=7,uid=…,revision=…`. Readers skip the fields that they don't know. It isn't JSON,
+ * because the shells of Windows would drop the quotes from its kubectl command.
  */
 export const STOP_NOTE = 'kubesets/stopped';
 
-/** The fields of a note. `uid` and `generation` are those of the set right after the stop. */
+/**
+ * The fields of a note. `uid` and `generation` are those of the set right after the stop. `revision` is set
+ * if all pods were ready with it.
+ */
 type Fields = Readonly<Record<string, string | number | undefined>>;
 
 export function formatNote(fields: Fields): string {
   return Object.entries(fields)
+    .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}=${value}`)
     .join(',');
 }

@@ -1,6 +1,7 @@
 import { hasType, isClaim, isPod, type SimulatedObject, types } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import { configMapsOfServers } from '../risks/localDataRisks.ts';
+import { needsFreeVolumes } from '../risks/metData/claimContents.ts';
 import type { Future, Outcome } from '../simulation/future.ts';
 import { simulate } from '../simulation/simulate.worker.ts';
 import type { Step } from '../steps/table.worker.ts';
@@ -58,6 +59,8 @@ async function loadAffected(snapshot: Snapshot, future: Future): Promise<void> {
     changesNode && snapshot.loadNetworkPlugins(),
     snapshot.loadNodes(hasDaemonSet || changesNode ? undefined : pods),
     snapshot.loadVolumes(claims),
+    // Only the risks need these, but reading them now saves a round trip.
+    needsFreeVolumes(future) && snapshot.freeVolumes(),
     inParallel(configMapsOfServers(future), ({ namespace, name }) => snapshot.loadConfigMap(namespace, name)),
     rollouts.length > 0 && snapshot.loadVersion(),
     ...[...namespaces].map((namespace) => snapshot.loadNamespace(namespace)),

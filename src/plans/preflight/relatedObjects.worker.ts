@@ -1,11 +1,10 @@
-import { isUnanswered } from '../../kube/api/failedReads.ts';
 import type { OperatorState } from '../dialog/managerRiskTypes.ts';
 import { type SimulatedObject, types } from '../model/item.ts';
 import { claimsIn, findExternalDeletions } from '../risks/external/externalDeletions.ts';
 import { changedResources, isGitOps } from '../risks/external/ownership.ts';
 import { podsLeavingHostPaths } from '../risks/localDataRisks.ts';
 import { managedChanges } from '../risks/managerRisks.ts';
-import { freeVolumesAfter, isFreeVolume, needsFreeVolumes } from '../risks/metData/claimContents.ts';
+import { freeVolumesAfter, needsFreeVolumes } from '../risks/metData/claimContents.ts';
 import { namespacesOfRenamedSets } from '../risks/metData/otherName.ts';
 import { neighborsToRead } from '../risks/neighborRisks.ts';
 import type { RelatedObjects } from '../risks/prediction.ts';
@@ -22,10 +21,10 @@ export async function readRelatedObjects(snapshot: Snapshot, change: Future): Pr
   const changed = changedResources(change);
   const services = namespacesOfRenamedSets(change).map((namespace) => ({ type: types.Service, namespace }));
   const lists = [...neighborsToRead(change), ...services];
-  const [operators, neighbors, freeVolumes] = await Promise.all([
+  const [operators, neighbors, listed] = await Promise.all([
     readOperators(snapshot, change),
     Promise.all(lists.map(({ type, namespace }) => snapshot.list(type, namespace))),
-    needsFreeVolumes(change) ? readFreeVolumes(snapshot, change) : [],
+    needsFreeVolumes(change) ? snapshot.freeVolumes() : [],
     podsLeavingHostPaths(change).length > 0 && snapshot.loadNodes(),
     inParallel(changed, ({ namespace = '' }) => snapshot.loadOwnersOfClaims(namespace)),
     [...changed, ...change.model.deleted({ exceptTerminating: true })].some(isGitOps) &&
@@ -35,18 +34,7 @@ export async function readRelatedObjects(snapshot: Snapshot, change: Future): Pr
   // Of the objects in other namespaces, only the metadata has been read so far.
   await inParallel(findClaims(), ({ namespace = '' }) => snapshot.loadNamespace(namespace));
   await snapshot.loadVolumes(findClaims());
-  return { operators, neighbors: neighbors.flat(), freeVolumes };
-}
-
-/** A failure isn't noted in `snapshot.unchecked`, because bound volumes may still be readable. */
-async function readFreeVolumes(snapshot: Snapshot, change: Future): Promise<RelatedObjects['freeVolumes']> {
-  try {
-    const listed = await snapshot.listIfAllowed(types.Volume, undefined, isFreeVolume, snapshot.checker);
-    return listed && freeVolumesAfter(change, listed);
-  } catch (error) {
-    if (isUnanswered(error)) return undefined;
-    throw error;
-  }
+  return { operators, neighbors: neighbors.flat(), freeVolumes: listed && freeVolumesAfter(change, listed) };
 }
 
 async function readOperators(snapshot: Snapshot, change: Future): Promise<RelatedObjects['operators']> {

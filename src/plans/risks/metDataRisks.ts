@@ -22,7 +22,7 @@ export function* risksOfSet(forecast: Forecast, data: SetData): Iterable<Risk> {
     code: 'earlier-volume',
     claims: [...new Set(claims.map(({ name }) => name))],
     volumes: [...new Set(claims.flatMap(({ released }) => released))],
-    changesClass: forecast.steps.some(({ type }) => type === 'deleteClaim'),
+    changesClass: forecast.steps.some(({ extra }) => extra === 'deleteClaims'),
   };
 }
 

@@ -14,6 +14,7 @@ export interface NoteCountStep extends BaseStep {
   readonly type: 'noteCount';
   /** Undefined removes the note. */
   readonly replicas: number | undefined;
+  readonly revision?: string | undefined;
 }
 
 export const noteCountHandler: StepHandler<NoteCountStep> = {
@@ -47,6 +48,6 @@ export function notePatch(step: NoteCountStep): { readonly metadata: object } {
   return { metadata: { annotations: { [STOP_NOTE]: noteOf(step) } } };
 }
 
-function noteOf({ replicas, object: { generation, uid } }: NoteCountStep): string | null {
-  return replicas === undefined ? null : formatNote({ replicas, generation, uid });
+function noteOf({ replicas, revision, object: { generation, uid } }: NoteCountStep): string | null {
+  return replicas === undefined ? null : formatNote({ replicas, generation, uid, revision });
 }

@@ -2,7 +2,7 @@ import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/cl
 import type { Json } from '../../../kube/api/types.ts';
 import { isEarlierVolume, isReserved } from '../../../state/causes/volumeMismatches.ts';
 import { hasType, isClaim, nameKey, type SetItem, type SimulatedObject, types } from '../../model/item.ts';
-import { isUnchecked, volumeOf } from '../../model/model.ts';
+import { isFreeVolume, isUnchecked, volumeOf } from '../../model/model.ts';
 import { claimTemplatesOf, deletesClaims, isTemplateClaim } from '../../model/sets.ts';
 import type { Future } from '../../simulation/future.ts';
 import type { Forecast } from '../prediction.ts';
@@ -71,25 +71,21 @@ function findVolumes(claim: Claim, volumes: readonly Volume[]): Omit<ClaimConten
   };
 }
 
-/**
- * Returns whether the PersistentVolumes of the cluster have to be listed. They matter if a set gets its first
- * pods on claims without a volume, or if such claims are replaced.
- */
+/** Returns whether the free PersistentVolumes have to be listed, because a StatefulSet gets new claims. */
 export function needsFreeVolumes({ model, rollouts }: Future): boolean {
-  const lacksVolume = (claim: SimulatedObject): boolean => volumeOf(claim) === undefined;
-  const replaced = new Set(model.deleted().filter(isClaim).filter(lacksVolume).map(nameKey));
-  return rollouts.some(({ set, initialPods, pods }) => {
-    const unbound = pods.flatMap((pod) => model.claimsOf(pod)).filter(lacksVolume);
-    if (unbound.some((claim) => replaced.has(nameKey(claim)))) return true;
-    if (set.kind !== 'StatefulSet' || initialPods.length > 0) return false;
-    // With this policy, each start is meant to be empty.
-    if (model.original(set)) return unbound.length > 0 && !deletesClaims(set.raw, 'whenScaled');
-    return unbound.length > 0 || (pods.length === 0 && claimTemplatesOf(set).length > 0);
+  const isBound = (claim: SimulatedObject): boolean => volumeOf(claim) !== undefined;
+  // Whoever replaces a bound claim is told what happens to its volume.
+  const replaced = new Set(model.deleted().filter(isClaim).filter(isBound).map(nameKey));
+  return rollouts.some(({ set, pods }) => {
+    const unbound = pods.flatMap((pod) => model.claimsOf(pod)).filter((claim) => !isBound(claim));
+    if (set.kind !== 'StatefulSet') return false;
+    if (!model.original(set))
+      return unbound.length > 0 || (pods.length === 0 && claimTemplatesOf(set).length > 0);
+    const isNew = (claim: SimulatedObject): boolean =>
+      !model.original(claim) && !replaced.has(nameKey(claim)) && isTemplateClaim(claim.name, set);
+    // With this policy, each new pod is meant to start empty.
+    return unbound.some(isNew) && !deletesClaims(set.raw, 'whenScaled');
   });
-}
-
-export function isFreeVolume({ raw, isTerminating }: SimulatedObject): boolean {
-  return !isTerminating && (raw as Volume).status?.phase !== 'Bound';
 }
 
 /** Returns the listed volumes as the change leaves them, and those that it creates. */

@@ -8,7 +8,8 @@ import { systemFacts } from '../../../systems/images.ts';
 import { affects } from '../../model/diff.ts';
 import { type PodItem, type SetItem, type SimulatedObject, types } from '../../model/item.ts';
 import type { Model } from '../../model/model.ts';
-import { claimTemplatesOf, revisionOf } from '../../model/sets.ts';
+import { claimTemplatesOf, offsetIn, revisionOf } from '../../model/sets.ts';
+import { readNote } from '../../model/stopNote.ts';
 import type { Revision } from '../../simulation/revisions.ts';
 import type { Rollout } from '../../simulation/rollout.ts';
 import { ordinalsOf } from '../../simulation/statefulSetController.ts';
@@ -68,7 +69,7 @@ export function findHandovers(
     .filter(({ pod }) => !names.has(pod))
     .map((member) => {
       const revision = revisions.get(rollout.memberOf({ name: member.pod, node: undefined }));
-      return handover(member, history.lastUseOf(member.claims), revision);
+      return handover(member, history.lastUseOf(member), revision);
     });
   return [...present, ...missing];
 }
@@ -143,10 +144,14 @@ class History {
     return { writer, alternatives: specsOf(later) };
   }
 
-  /** For an ordinal without a pod. It may have been stopped during any revision. */
-  lastUseOf(claims: readonly string[]): LastUse {
+  /** For an ordinal without a pod. Unless Scale has noted its revision, it may have had any. */
+  lastUseOf({ pod, claims }: Member): LastUse {
     const old = this.#old;
     if (!old) return { writer: 'unknown', alternatives: [] };
+    const { revision = '', replicas = 0 } = readNote(old.raw) ?? {};
+    const wasRunning = offsetIn({ ...old, raw: { spec: { ...old.raw.spec, replicas } } }, { name: pod }) >= 0;
+    const noted = wasRunning ? this.#rollout.templateOf(String(revision))?.spec : undefined;
+    if (noted) return { writer: noted, alternatives: [] };
     const writer = this.#specOf(this.#settledRevision());
     if (this.#claimsNamed(claims).some((claim) => createdAt(claim.raw) < createdAt(old.raw)))
       return { writer, alternatives: 'unknown' };

@@ -94,7 +94,7 @@ interface Reading {
 
 function isHarmless({ isReadOnce }: LastingSetting, old: Reading, next: Reading): boolean {
   if (isSameJson(old.value, next.value) || (old.text !== undefined && old.text === next.text)) return true;
-  return isReadOnce ? next.value === undefined : old.text === '' || next.text === '';
+  return next.text === '' || (!isReadOnce && old.text === '');
 }
 
 const isOption = (name: string): boolean => name.startsWith('--');
@@ -111,7 +111,7 @@ function unreadConfigMaps({ spec }: Side, find: FindObject): readonly string[] {
 }
 
 function readSetting(
-  { names, bitnamiNames = [], byDefault }: LastingSetting,
+  { names, bitnamiNames = [], isReadOnce, byDefault }: LastingSetting,
   { spec, container }: Side,
   find: FindObject,
   isComplete: boolean,
@@ -121,7 +121,10 @@ function readSetting(
     const value = text === undefined ? readValue(name, spec, container.name, find) : { text, keys: [] };
     if (value) return { name, value, text: normalized(knownText(value)) };
   }
-  return { text: isComplete ? (byDefault?.(container.start) ?? '') : undefined };
+  const { envFrom = [] } = spec.containers?.find(({ name }) => name === container.name) ?? {};
+  const isUnread = (name = ''): boolean => find({ kind: 'Secret', name })?.raw.kind === undefined;
+  const mayBeImported = isReadOnce && envFrom.some(({ secretRef }) => secretRef && isUnread(secretRef.name));
+  return { text: isComplete && !mayBeImported ? (byDefault?.(container.start) ?? '') : undefined };
 }
 
 export function knownText({ text, keys }: Value): string | undefined {

@@ -117,6 +117,23 @@ function stopped(server: Server): FakeApi {
   return api;
 }
 
+/** Scale stops the set, and another tool changes its image. */
+function afterStop(operation: Operation) {
+  return async () => {
+    const api = running('mysql:8.0.41');
+    assert.equal(await api.run(await api.plan({ type: 'scale', set: db, replicas: 0 })), '');
+    for (const pod of ['db-0', 'db-1']) api.remove('Pod', pod);
+    // Later releases must read this text.
+    assert.deepEqual(api.get('StatefulSet', 'db')?.metadata?.annotations, {
+      'kubesets/stopped': 'replicas=2,generation=2,uid=db,revision=db-a',
+    });
+    addRevision(api, 'db-b', 2, 'mysql:8.4.3');
+    const status = { currentRevision: 'db-b', updateRevision: 'db-b' };
+    api.put('StatefulSet', 'db', { spec: templateOf('mysql:8.4.3'), status });
+    return api.plan(operation);
+  };
+}
+
 function setNamed(name: string, server: Server = 'app:1', app = name, metadata: object = {}) {
   const template = { metadata: { labels: { app } }, spec: specOf(server) };
   const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: claimSpec }];
@@ -301,7 +318,10 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
     change(postgres({ POSTGRESQL_USERNAME: 'app' }), postgres({ POSTGRES_USER: 'app' })),
     CALM,
   ],
-  'removing what only the first start reads': [change(postgres({ POSTGRES_DB: 'shop' }), postgres({})), CALM],
+  'removing what only the first start reads': [
+    change(postgres({ POSTGRES_INITDB_ARGS: '-k' }), postgres({})),
+    CALM,
+  ],
   'the conversion to a replica set': [change(mongo('root'), mongo('root', '--replSet', 'rs0')), CALM],
   'appendonly in the arguments': [
     change(redis(), redis('--appendonly', 'yes')),
@@ -316,6 +336,7 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
     change(mongo('root'), mongo('admin')),
     /^data-setting: MongoDB will ignore the new MONGO_INITDB_ROOT_USERNAME/,
   ],
+  'removing the first user': [change(postgres({ POSTGRES_USER: 'app' }), postgres({})), /^data-setting/],
   'a first database': [change(postgres({}), postgres({ POSTGRES_DB: 'shop' })), /^data-setting/],
   'another replica set': [
     change(mongo('root', '--replSet=a'), mongo('root', '--replSet=b')),
@@ -448,6 +469,11 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
     },
     /^database-version/,
   ],
+  'starting a set whose image has changed since its stop': [
+    afterStop({ type: 'scale', set: db, replicas: 2 }),
+    /^database-version: This upgrades/,
+  ],
+  'rolling back that change': [afterStop(rollBack), CALM],
   'an upgrade of a stopped set': [
     () => {
       const api = stopped('mongo:8.0.4');
@@ -492,7 +518,7 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
   ],
   'a Released volume': [
     applying(released, setNamed('db')),
-    /^earlier-volume: .*data-db-0 is in disk .*only the uid/,
+    /^earlier-volume: .*data-db-0 is in the Released PersistentVolume disk.*only the uid/,
   ],
   'a Released volume of a stopped set': [
     () => {
@@ -505,6 +531,19 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
       return api.plan({ type: 'scale', set: db, replicas: 1 });
     },
     /^earlier-volume/,
+  ],
+  'a Released volume of an added pod': [
+    () => {
+      const api = apiWithSet();
+      addClaim(api, 'data-db-2');
+      api.remove('Claim', 'data-db-2');
+      api.put('Volume', 'pv-data-db-2', {
+        spec: { persistentVolumeReclaimPolicy: 'Retain' },
+        status: { phase: 'Released' },
+      });
+      return api.plan({ type: 'scale', set: db, replicas: 3 });
+    },
+    /^earlier-volume: The earlier data of data-db-2 /,
   ],
   'a new name': [
     applying(withService, setNamed('orders', 'app:1', 'db')),

@@ -5,7 +5,7 @@ import { selectedSet, setOf } from '../../host/pickers.ts';
 import { rowsOf } from '../../host/selection.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { isAmong, kindsText } from '../../plans/dialog/effectsText.ts';
-import { deletesData,hasRisk } from '../../plans/dialog/planText.ts';
+import { deletesData, hasRisk } from '../../plans/dialog/planText.ts';
 import { namesText } from '../../plans/model/changeText.ts';
 import { type ObjectRef, stepObjects } from '../../plans/model/refs.ts';
 import type { Plan } from '../../plans/plan.ts';

@@ -118,7 +118,8 @@ export function dialogText(plan: Plan, { news = [], note, known }: TextOptions =
   const room = MAX_LINES - shownSerious.length - shownRemarks.length;
 
   const position = needed.length === 1 && !preface && startsWithChange(plan) ? 1 : 0;
-  const shownEffects = withEnding(allEffects.slice(0, room), dataText(plan));
+  const [firstEffect, ...moreEffects] = allEffects.slice(0, room);
+  const shownEffects = [sentences(firstEffect, dataText(plan)), ...moreEffects].filter(Boolean);
   const lines = [...shownEffects.toSpliced(position, 0, ...shownSerious), ...shownRemarks];
   const shown = lines.map((line) => shortened(line, MAX_LINE_LENGTH));
   const hiddenRisks = serious.length + remarks.length - shownSerious.length - shownRemarks.length;
@@ -131,10 +132,6 @@ export function dialogText(plan: Plan, { news = [], note, known }: TextOptions =
 function dataText({ newSets = [], risks }: Plan): string {
   const notes = risks.filter(({ level }) => level === 'note').map(({ message }) => message);
   return sentences(newSetsText(newSets), ...notes);
-}
-
-function withEnding(lines: readonly string[], ending: string): readonly string[] {
-  return ending ? [...lines.slice(0, -1), sentences(lines.at(-1), ending)] : lines;
 }
 
 /** Returns the lines about the effects: those that are needed, and all that may fill the room. */

@@ -29,13 +29,22 @@ export function newSetsText(sets: readonly NewSetData[], maxNames = 3): string {
     data && l10n.t('The existing data in {0} is used.', data),
     anything && l10n.t("Couldn't tell whether the volumes for {0} hold existing data.", anything),
   );
-  if (unchecked) {
-    const rest = starts ? l10n.t('The other claims are new.') : l10n.t('The volume claims are new.');
-    return sentences(starts, rest, l10n.t("Couldn't check for earlier volumes."));
-  }
+  if (unchecked && starts) return sentences(starts, l10n.t('The other claims are new.'));
+  // Most users with rights in one namespace can't list volumes. Show Plan says so.
+  if (unchecked)
+    return l10n.t('The volumes are new and empty, unless the claims get existing PersistentVolumes.');
   if (!withContents('nothing')) return starts;
   if (starts) return sentences(starts, l10n.t('The other volumes are new and empty.'));
   return claims.length === 1
     ? l10n.t('The volume is new and empty.')
     : l10n.t('The volumes are new and empty.');
+}
+
+/** Returns the lines of Show Plan about the volumes of new StatefulSets. */
+export function newSetLines(sets: readonly NewSetData[]): readonly string[] {
+  const isUnchecked = sets.some(({ claims }) => claims.some(({ holds }) => holds === 'unchecked'));
+  const lines = sets.map((one) => `${one.set}: ${newSetsText([one], Infinity)}`);
+  return isUnchecked
+    ? [...lines, l10n.t("Couldn't list PersistentVolumes, so earlier data may stay behind in Released ones.")]
+    : lines;
 }

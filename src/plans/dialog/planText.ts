@@ -3,7 +3,7 @@ import { visible } from '../../base/visible.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { changeText, objectLabel } from '../model/changeText.ts';
 import type { DescribedEffect, Plan } from '../plan.ts';
-import { newSetsText } from './metDataText.ts';
+import { newSetLines } from './metDataText.ts';
 import type { DescribedRisk } from './riskTypes.ts';
 
 /** Kinds that controllers derive from other objects. */
@@ -55,7 +55,7 @@ export function planText(
   const sections = [
     [l10n.t('Refused'), plan.risks.filter(({ level }) => level === 'refusal').map(({ message }) => message)],
     [l10n.t('Risks'), plan.risks.filter(({ level }) => level !== 'refusal').map(({ message }) => message)],
-    [l10n.t('Data'), (plan.newSets ?? []).map((one) => `${one.set}: ${newSetsText([one], Infinity)}`)],
+    [l10n.t('Data'), newSetLines(plan.newSets ?? [])],
     [l10n.t('Availability'), availabilityLines(plan)],
     [l10n.t('Effects'), effects.flatMap(effectText)],
     [l10n.t('Kept'), plan.kept.map(objectLabel)],

@@ -208,6 +208,7 @@ describe('Port Forward All', { concurrency: false }, () => {
     await remain('web,web-0,web-0');
     const objects = [
       { apiVersion: 'v1', kind: 'Namespace', namespace: undefined, name: namespace, text: '' },
+      { ...db, name: 'web' },
     ];
     await perform(own, { type: 'delete', objects, namespace, keep: 'nothing' });
     await remain('');

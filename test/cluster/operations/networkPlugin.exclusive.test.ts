@@ -27,7 +27,7 @@ test('plans say which nodes lose their network plugin', async (t) => {
     workload('DaemonSet', 'net', {
       podSpec: { ...pluginSpec(), nodeSelector: labels, tolerations: [], ...spec },
     });
-  const manifest = (object: Manifest) => ({ namespace, objects: [written(object)] });
+  const manifest = (...objects: Manifest[]) => ({ namespace, objects: objects.map(written) });
   const apply = (object: Manifest): Operation => ({ type: 'apply', ...manifest(object) });
   const runsOn = (nodes: string) =>
     eventually(`pods on ${nodes}`, async () => {
@@ -56,8 +56,9 @@ test('plans say which nodes lose their network plugin', async (t) => {
   });
 
   await t.test('the DaemonSet or its namespace is deleted', async () => {
-    for (const object of [plugin(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } }])
-      await assertLoses('cni-1, cni-2', { type: 'delete', ...manifest(object), keep: 'nothing' });
+    const own = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } };
+    for (const objects of [[plugin()], [own, plugin()]])
+      await assertLoses('cni-1, cni-2', { type: 'delete', ...manifest(...objects), keep: 'nothing' });
     assert.deepEqual(await networkCodes({ type: 'delete', ...manifest(plugin()), keep: 'pods' }), []);
   });
 

@@ -334,7 +334,7 @@ test('lookups for an open file send only names that the cluster has listed', asy
   );
 });
 
-/** Returns the findings about data after Check Upgrade with Cluster, for a release with a pod and its volume. */
+/** Returns the findings about data after Check Upgrade with Cluster, for a release with a volume. */
 async function dataFindings(t: TestContext, before: string, next: string): Promise<readonly string[]> {
   const files = (text: string): Files => ({
     'Chart.yaml': original['Chart.yaml'] ?? '',

@@ -148,7 +148,8 @@ class History {
   lastUseOf({ pod, claims }: Member): LastUse {
     const old = this.#old;
     if (!old) return { writer: 'unknown', alternatives: [] };
-    const { revision = '', replicas = 0 } = readNote(old.raw) ?? {};
+    const note = readNote(old.raw);
+    const [revision = '', replicas = 0] = [note?.['revision'], note?.replicas];
     const wasRunning = offsetIn({ ...old, raw: { spec: { ...old.raw.spec, replicas } } }, { name: pod }) >= 0;
     const noted = wasRunning ? this.#rollout.templateOf(String(revision))?.spec : undefined;
     if (noted) return { writer: noted, alternatives: [] };

@@ -507,7 +507,7 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
       cluster((api) => api.failLists('Volume', 403)),
       setNamed('db'),
     ),
-    /^calm: .*claims are new\. Couldn't check for earlier volumes/,
+    /^calm: .*new and empty, unless the claims get existing/,
   ],
   'no permission to list claims': [
     applying(

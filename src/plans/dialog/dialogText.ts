@@ -19,6 +19,8 @@ const SHORT_LINE_LENGTH = 140;
 const MAX_LINE_LENGTH = 350;
 /** The room for the text before a list, and the count after it. */
 const LIST_MARGIN = 35;
+/** The room for saying that the volumes of a new StatefulSet are empty. */
+const DATA_MARGIN = 30;
 const MAX_QUESTION_LENGTH = 240;
 const MAX_HEADLINE_LENGTH = 140;
 const MAX_PLACE_NAME_LENGTH = 50;
@@ -118,8 +120,7 @@ export function dialogText(plan: Plan, { news = [], note, known }: TextOptions =
   const room = MAX_LINES - shownSerious.length - shownRemarks.length;
 
   const position = needed.length === 1 && !preface && startsWithChange(plan) ? 1 : 0;
-  const [firstEffect, ...moreEffects] = allEffects.slice(0, room);
-  const shownEffects = [sentences(firstEffect, dataText(plan)), ...moreEffects].filter(Boolean);
+  const shownEffects = withData(allEffects, dataText(plan), room);
   const lines = [...shownEffects.toSpliced(position, 0, ...shownSerious), ...shownRemarks];
   const shown = lines.map((line) => shortened(line, MAX_LINE_LENGTH));
   const hiddenRisks = serious.length + remarks.length - shownSerious.length - shownRemarks.length;
@@ -134,6 +135,14 @@ function dataText({ newSets = [], risks }: Plan): string {
   return sentences(newSetsText(newSets), ...notes);
 }
 
+/** Puts the text about the data after the first line. It shares that line if it is short, or has no other. */
+function withData(lines: readonly string[], data: string, room: number): readonly string[] {
+  const [first, ...rest] = lines.slice(0, room);
+  const joined = sentences(first, data);
+  const hasOwnLine = joined.length > SHORT_LINE_LENGTH && lines.length < room;
+  return [...(hasOwnLine ? [first ?? '', data] : [joined]), ...rest].filter(Boolean);
+}
+
 /** Returns the lines about the effects: those that are needed, and all that may fill the room. */
 function effectLines(
   plan: Plan,
@@ -146,9 +155,10 @@ function effectLines(
   const limits = { maxNames: MAX_NAMES, maxLength: SHORT_LINE_LENGTH - LIST_MARGIN, hasShortFields: true };
   const { effects, kept } = effectClauses(plan, known, limits);
   const clauses = mentionsKept(plan) ? [...effects, ...kept] : effects;
+  const length = SHORT_LINE_LENGTH - (plan.newSets?.length ? DATA_MARGIN : 0);
   return {
-    needed: clauseSentences(effects, SHORT_LINE_LENGTH),
-    allEffects: [...clauseSentences(clauses, SHORT_LINE_LENGTH), ...readinessLines(plan)],
+    needed: clauseSentences(effects, length),
+    allEffects: [...clauseSentences(clauses, length), ...readinessLines(plan)],
   };
 }
 

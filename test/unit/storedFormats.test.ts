@@ -15,7 +15,7 @@ import type { StoredEdits } from '../../src/operations/edit/liveEdits.ui.ts';
 import { SavedSets } from '../../src/operations/volumes/savedSets.ui.ts';
 import type { AnySet } from '../../src/plans/model/item.ts';
 import { parseDefinition } from '../../src/plans/model/savedSet.ts';
-import { readNote } from '../../src/plans/model/stopNote.ts';
+import { readNote } from '../../src/state/objects/stopNote.ts';
 import { realContainers } from '../../src/plans/steps/helpers/podContainers.ts';
 import { FIELD_MANAGER } from '../../src/plans/steps/helpers/requests.worker.ts';
 import { findGeneratedSecret } from '../../src/state/needs/references.ts';

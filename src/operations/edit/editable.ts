@@ -3,7 +3,7 @@ import type { RawObject } from '../../kube/api/types.ts';
 import { defaults, storedDefault } from '../../manifests/schema/defaults.ts';
 import { LAST_APPLIED } from '../../plans/model/lastApplied.ts';
 import { merged, SERVER_METADATA } from '../../plans/model/mergePatch.ts';
-import { STOP_NOTE } from '../../plans/model/stopNote.ts';
+import { STOP_NOTE } from '../../state/objects/stopNote.ts';
 
 /** A merge patch that removes the fields that the server, kubectl or *Scale* maintains. */
 const WITHOUT_SERVER_FIELDS = {

@@ -4,11 +4,11 @@ import { isUnanswered } from '../../kube/api/failedReads.ts';
 import { combined, type Draft, patchSet } from '../../plans/draft.worker.ts';
 import { type PodItem, type SetItem, stepObject } from '../../plans/model/item.ts';
 import { isAvailable, revisionOf } from '../../plans/model/sets.ts';
-import { STOP_NOTE } from '../../plans/model/stopNote.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { isRejection } from '../../plans/preflight/trySteps.worker.ts';
 import { tryPatch } from '../../plans/steps/helpers/requests.worker.ts';
 import { type NoteCountStep, notePatch } from '../../plans/steps/noteCount.worker.ts';
+import { STOP_NOTE } from '../../state/objects/stopNote.ts';
 import type { OperationOf, Scaling } from '../operation.ts';
 
 export async function planScale(snapshot: Snapshot, { set: wanted, replicas }: Scaling): Promise<Draft> {

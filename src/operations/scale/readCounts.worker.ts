@@ -6,10 +6,10 @@ import { apiPath } from '../../kube/api/paths.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { type AnySet, metadataItem, types } from '../../plans/model/item.ts';
 import { lastApplied } from '../../plans/model/lastApplied.ts';
-import { readNote } from '../../plans/model/stopNote.ts';
 import { readSet } from '../../plans/steps/helpers/requests.worker.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
+import { readNote } from '../../state/objects/stopNote.ts';
 import type { PodCounts } from '../protocol.ts';
 
 /** @throws UserError (`conflict`) if the set is gone */

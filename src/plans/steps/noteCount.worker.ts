@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { formatNote, STOP_NOTE } from '../../state/objects/stopNote.ts';
 import { objectLabel } from '../model/changeText.ts';
 import type { AnySet } from '../model/item.ts';
-import { formatNote, STOP_NOTE } from '../model/stopNote.ts';
 import { kubectlPath } from './helpers/kubectl.ts';
 import { patchSame, permissionOn } from './helpers/requests.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';

@@ -2,12 +2,14 @@
 import * as l10n from '@vscode/l10n';
 import { shortListText } from '../../base/listText.ts';
 import { anyOf } from '../../base/patterns.ts';
+import { compareNames } from '../../domain/names.ts';
 import type { MemberStatus } from '../members/memberStatus.ts';
 import type { NodeMembers } from '../members/nodeMembers.ts';
 import { readySince } from '../members/podState.ts';
 import { isTransient } from '../needs/placement.ts';
-import type { DaemonSet, SetObject } from '../objects/objects.ts';
+import type { DaemonSet, SetObject, StatefulSet } from '../objects/objects.ts';
 import type { TemplateHistory } from '../objects/podEvidence.ts';
+import type { StoreView } from '../store/storeView.ts';
 import { found } from './cause.ts';
 import { LIMITS } from './limits.ts';
 import type { Reason } from './reason.ts';
@@ -91,6 +93,45 @@ export function availabilityReason(
     status.available,
   );
   return found('not-available', {}, evidence);
+}
+
+/** Finds the backup or restore that has stopped a set, or has left its claims half restored. */
+export function operationReason(set: StatefulSet, view: StoreView): Reason | undefined {
+  const { stoppedBy } = set;
+  const isBackup = stoppedBy?.operation === 'backup';
+  if (stoppedBy && view.isRunning(stoppedBy.run)) {
+    const evidence = isBackup
+      ? l10n.t('The StatefulSet is stopped while this window backs it up.')
+      : l10n.t('The StatefulSet is stopped while this window restores it.');
+    return found(isBackup ? 'backing-up' : 'restoring', {}, evidence);
+  }
+  const restart = stoppedBy && String(stoppedBy.restart);
+  const marked = view.claimsOf(set).flatMap(({ meta, hasRestoreMark }) => (hasRestoreMark ? meta.name : []));
+  if (marked.length > 0) return markedReason(set, shortListText(marked.sort(compareNames)), restart);
+  if (restart === undefined) return undefined;
+  const evidence = isBackup
+    ? l10n.t(
+        "A backup of this StatefulSet hasn't finished. It was interrupted, or is running in another window.",
+      )
+    : l10n.t(
+        "A restore of this StatefulSet hasn't finished. It was interrupted, or is running in another window.",
+      );
+  return found(isBackup ? 'backup-interrupted' : 'restore-interrupted', { restart }, evidence);
+}
+
+function markedReason({ replicas }: StatefulSet, claims: string, restart: string | undefined): Reason {
+  if (replicas > 0) {
+    const evidence = l10n.t(
+      'The StatefulSet was scaled up during a restore, so the data in {0} may be incomplete.',
+      claims,
+    );
+    return found('started-during-restore', {}, evidence);
+  }
+  const evidence = l10n.t(
+    'The data in {0} may be incomplete. A restore was interrupted, or is running in another window.',
+    claims,
+  );
+  return found('restore-interrupted', { restart }, evidence);
 }
 
 /** The taints of Kubernetes itself, control planes and virtual nodes. DaemonSets usually avoid these. */

@@ -2,6 +2,7 @@
 
 import type { Taint, Toleration } from '../../domain/tolerations.ts';
 import type { Manager } from './managers.ts';
+import type { StoppingOperation } from './stopNote.ts';
 
 /** The controller in `ownerReferences`. */
 export interface Owner {
@@ -101,6 +102,7 @@ export interface StatefulSet extends SetBase {
   readonly needsMajority?: true;
   /** Set if a container runs a known system, and may give it a password. */
   readonly hasLogin?: true;
+  readonly stoppedBy?: StoppingOperation;
   readonly status: {
     readonly observedGeneration: number;
     readonly replicas: number;
@@ -236,6 +238,8 @@ export interface Claim {
   readonly capacity: string;
   readonly storageClass?: string;
   readonly volume?: string;
+  /** Set if a restore has marked the claim, and hasn't finished. */
+  readonly hasRestoreMark?: true;
 }
 
 export interface Warning {

@@ -45,6 +45,7 @@ import type {
   Warning,
 } from './objects.ts';
 import { hasOnlyStoppedImages, REPAIR_LABEL, repairSince, STOPPED_REASON } from './repair.ts';
+import { readStoppingOperation, RESTORE_MARK } from './stopNote.ts';
 import { RESTARTED_AT } from './templateChange.ts';
 
 /** An object that is being built. Assigning optional fields is several times faster than spreading. */
@@ -272,6 +273,7 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
   const set = raw as Json<V1StatefulSet>;
   const { spec, status } = set;
   const { partition = 0, maxUnavailable } = spec?.updateStrategy?.rollingUpdate ?? {};
+  const stoppedBy = readStoppingOperation(set);
   return {
     kind: 'StatefulSet',
     ...trimSet('StatefulSet', set),
@@ -286,6 +288,7 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
     whenDeleted: spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted ?? 'Retain',
     ...(votingSystem(spec?.template?.spec?.containers) && { needsMajority: true }),
     ...(spec?.template?.spec?.containers?.some(hasLogin) && { hasLogin: true }),
+    ...(stoppedBy && { stoppedBy }),
     status: {
       observedGeneration: status?.observedGeneration ?? 0,
       replicas: status?.replicas ?? 0,
@@ -497,6 +500,7 @@ export function trimClaim(raw: unknown): Claim {
     capacity: status?.capacity?.['storage'] ?? '',
     ...(spec?.storageClassName === undefined ? {} : { storageClass: intern(spec.storageClassName) }),
     ...(spec?.volumeName ? { volume: spec.volumeName } : {}),
+    ...(claim.metadata?.annotations?.[RESTORE_MARK] !== undefined && { hasRestoreMark: true }),
   };
 }
 

@@ -147,7 +147,7 @@ export const NODE: Message = {
 };
 
 export const CLAIM: Message = {
-  1: ['metadata', metadata],
+  1: ['metadata', { ...metadata, 12: ['annotations', 'strings'] }],
   2: [
     'spec',
     {

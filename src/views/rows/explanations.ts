@@ -15,7 +15,7 @@ import { causeTypes } from '../../state/causes/table.ts';
 import { readySince } from '../../state/members/podState.ts';
 import type { LogTail } from '../../state/objects/podEvidence.ts';
 import { circumstances } from './circumstances.ts';
-import { otherCauses, type PodCause, rowCause, setNote } from './rowCause.ts';
+import { interruptedOperation, otherCauses, type PodCause, rowCause, setNote } from './rowCause.ts';
 import type { SetRow } from './rows.ts';
 import type { RowSources } from './rowSources.ts';
 import { getOrdinalMembers, setRow } from './setRows.ts';
@@ -43,7 +43,9 @@ export function explainSet(row: SetRow, sources: RowSources): readonly Explanati
   try {
     const cause = rowCause(row) ?? progressNote(row, sources) ?? setNote(row);
     if (!cause) return [];
-    const main = { cause: withOrderHint(cause, row, sources), podUid: row.unready?.podUid };
+    const main = interruptedOperation(row)
+      ? { cause }
+      : { cause: withOrderHint(cause, row, sources), podUid: row.unready?.podUid };
     return [main, ...otherCauses(row)].map((podCause) => explainCause(podCause, row, sources));
   } catch (error) {
     return [{ cause: lookUpCause(failedAnalysis(error)), podUid: undefined, circumstances: [], logs: [] }];

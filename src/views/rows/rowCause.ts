@@ -22,7 +22,7 @@ export function rowCause(row: Row): Cause | undefined {
 }
 
 function findCause(row: Row): Cause | undefined {
-  if (isSetRow(row)) return setCause(row) ?? fullVolumeCause(row.fullVolume);
+  if (isSetRow(row)) return interruptedOperation(row) ?? setCause(row) ?? fullVolumeCause(row.fullVolume);
   if (row.type === 'incident') {
     const { failure, nodes, node } = row;
     const object = node && ({ kind: 'Node', name: node.name } as const);
@@ -33,6 +33,17 @@ function findCause(row: Row): Cause | undefined {
   return reason && isProblem(row)
     ? lookUpCause(reason)
     : (claimCause(row) ?? fullVolumeCause(row.fullVolume));
+}
+
+/** Returns the backup or restore of a set that this window is executing. */
+export function runningOperation({ operation }: SetRow): Cause | undefined {
+  const cause = operation && lookUpCause(operation);
+  return cause && causeTypes[cause.code].isNormal && cause;
+}
+
+/** Returns an unfinished backup or restore that this window isn't executing. It precedes other causes. */
+export function interruptedOperation(row: SetRow): Cause | undefined {
+  return row.operation && !runningOperation(row) ? lookUpCause(row.operation) : undefined;
 }
 
 function claimCause({ terminatingClaim: name }: Pick<SetRow, 'terminatingClaim'>): Cause | undefined {
@@ -157,12 +168,15 @@ function setSeverity(row: SetRow): RowSeverity {
   const { unready, ready } = row;
   const all = expectedPodCount(row);
   const cause = rowCause(row);
-  if (!cause)
-    return unready || row.rolling || row.outdated || row.deleting || ready < all ? 'progressing' : 'ok';
-  if (cause.code === 'repair-undone') return 'error';
+  if (!cause) return isChanging(row) || ready < all ? 'progressing' : 'ok';
+  if (cause.code === 'repair-undone' || cause.code === 'started-during-restore') return 'error';
   if (causeTypes[cause.code].isMild && !unready?.otherProblems) return 'warning';
   // A full volume doesn't turn a restart into an outage.
   return unready?.isProblem && all > 0 && !canServe(row) ? 'error' : 'warning';
+}
+
+function isChanging({ unready, operation, rolling, outdated, deleting }: SetRow): boolean {
+  return [unready, operation, rolling, outdated, deleting].some(Boolean);
 }
 
 function canServe(row: SetRow): boolean {
@@ -196,7 +210,7 @@ export function pendingUpdate(row: SetRow): Cause | undefined {
 
 /** Returns what explains the state of a set that has no problem. */
 export function setNote(row: SetRow): Cause | undefined {
-  return pendingUpdate(row) ?? (row.note && lookUpCause(row.note));
+  return runningOperation(row) ?? pendingUpdate(row) ?? (row.note && lookUpCause(row.note));
 }
 
 /** Returns what a page says about a row: its problem, or else its note. */
@@ -213,7 +227,9 @@ export interface PodCause {
 /** Returns the causes of a set apart from that of {@link rowCause}, each once. */
 export function otherCauses(row: SetRow): readonly PodCause[] {
   const { unready } = row;
-  const isReplaced = unready?.isProblem && rowCause(row)?.code === 'rollout-blocked';
+  const isReplaced =
+    unready?.isProblem &&
+    (interruptedOperation(row) !== undefined || rowCause(row)?.code === 'rollout-blocked');
   const problems = [...(isReplaced ? [unready] : []), ...(unready?.otherProblems ?? [])];
   const ofMembers = problems.map((problem) => ({ cause: memberCause(problem), podUid: problem.podUid }));
   const ofSet = [claimCause(row), row.problem && lookUpCause(row.problem), fullVolumeCause(row.fullVolume)];

@@ -96,6 +96,8 @@ export interface MemberProblem {
 /** The causes of a set that none of its pods shows. */
 export interface WholeSetFacts {
   readonly problem?: Reason;
+  /** A backup or restore that hasn't finished. */
+  readonly operation?: Reason;
   /** An explanation that is no problem, such as why a DaemonSet doesn't run on all nodes. */
   readonly note?: Reason;
   /** If true, the set's revisions may show that its template keeps changing. */

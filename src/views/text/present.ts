@@ -6,7 +6,15 @@ import type { UnhealthyContainer } from '../../state/members/podState.ts';
 import { managerText } from '../../state/objects/managers.ts';
 import { STOPPED_REASON } from '../../state/objects/repair.ts';
 import { isFull } from '../../state/objects/usage.ts';
-import { expectedPodCount, pendingUpdate, remedyText, rowCause, rowSeverity } from '../rows/rowCause.ts';
+import {
+  expectedPodCount,
+  interruptedOperation,
+  pendingUpdate,
+  remedyText,
+  rowCause,
+  rowSeverity,
+  runningOperation,
+} from '../rows/rowCause.ts';
 import {
   type ClaimRow,
   type FoldRow,
@@ -249,6 +257,7 @@ function setText(row: SetRow): RowText {
   const [problem, oldProblem] = cause?.code === 'rollout-blocked' ? [undefined, failing] : [failing];
   const blocked = blockedText(row, problem);
   const progress = progressText(row);
+  const interrupted = interruptedOperation(row)?.summary;
   const others = unready?.otherProblems ?? [];
   const moreCauses = [...others.map(({ reason }) => reason), row.problem]
     .filter((reason) => reason !== undefined)
@@ -264,15 +273,16 @@ function setText(row: SetRow): RowText {
       progress,
       nearText(row),
     ),
-    icon: SET_ICONS[row.type],
+    icon: setIcon(row),
     tooltip: [
       `${set.kind} ${set.namespace}/${set.name}`,
-      join(readyText(row), blocked, progress),
+      join(interrupted, readyText(row), blocked, progress),
+      optionalText(row.operation),
       ...(failing ? [`${failing.member}: ${memberText(failing, reasonText)}`] : []),
-      row.problem ? reasonText(row.problem) : '',
+      optionalText(row.problem),
       remedyText(cause),
       ...others.map(({ member, reason }) => `${member}: ${causeText(reason)}`),
-      row.note ? reasonText(row.note) : '',
+      optionalText(row.note),
       nearText(row),
       ...usageLines(row.usage),
       row.manager ? l10n.t('Managed by {0}', managerText(row.manager)) : '',
@@ -281,6 +291,7 @@ function setText(row: SetRow): RowText {
   const text = withClaimWarning(withFullVolume(plain, row.fullVolume, cause), row.terminatingClaim);
   const details = join(
     row.incident && set.namespace,
+    interrupted,
     problem && memberText(problem, causeText),
     text.description,
   );
@@ -288,6 +299,14 @@ function setText(row: SetRow): RowText {
   const startsWithCause = (cause || blocked) && !row.incident;
   const description = startsWithCause ? join(details, readyText(row)) : join(readyText(row), details);
   return { ...text, description, ...severityIcon(row) };
+}
+
+function setIcon(row: SetRow): string {
+  return runningOperation(row) ? stateIcon('loading').icon : SET_ICONS[row.type];
+}
+
+function optionalText(reason: SetRow['note']): string {
+  return reason ? reasonText(reason) : '';
 }
 
 function memberName(problem: UnreadyMember | undefined): string | undefined {
@@ -324,6 +343,7 @@ export function progressText(row: SetRow): string {
   const updated =
     row.rolling || isOnHold ? l10n.t('{0}/{1} updated', row.updated, expectedPodCount(row)) : '';
   return join(
+    runningOperation(row)?.summary,
     pendingUpdate(row)?.summary,
     row.deleting ? l10n.t('being deleted') : '',
     updated,

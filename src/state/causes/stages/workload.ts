@@ -37,6 +37,47 @@ export const workload = {
     remedy: ({ manager }) =>
       l10n.t('Use Show Revisions to see what changes, and correct or pause {0}.', manager),
   }),
+  'backing-up': {
+    summary: () => l10n.t('Backing up'),
+    remedy: () => l10n.t('Wait for the backup to finish.'),
+    isNormal: true,
+  },
+  restoring: {
+    summary: () => l10n.t('Restoring'),
+    remedy: () => l10n.t('Wait for the restore to finish.'),
+    isNormal: true,
+  },
+  'backup-interrupted': defineCause<{ restart: string }>({
+    summary: () => l10n.t('Backup interrupted'),
+    remedy: ({ restart }) =>
+      restart === '0'
+        ? l10n.t(
+            'Unless it is still running, run Back Up… again. The StatefulSet stays stopped, as it was before.',
+          )
+        : l10n.t(
+            'Unless it is still running, run Back Up… again, which then scales the StatefulSet back to {0}. To start it without a backup, use Scale.',
+            restart,
+          ),
+  }),
+  'restore-interrupted': defineCause<{ restart?: string | undefined }>({
+    summary: () => l10n.t('Restore interrupted'),
+    remedy: ({ restart = '0' }) =>
+      restart === '0'
+        ? l10n.t(
+            'Unless it is still running, run Restore… again. The StatefulSet stays stopped until you scale it.',
+          )
+        : l10n.t(
+            'Unless it is still running, run Restore… again, which then scales the StatefulSet back to {0}.',
+            restart,
+          ),
+  }),
+  'started-during-restore': {
+    summary: () => l10n.t('Restore interrupted, but scaled up'),
+    remedy: () =>
+      l10n.t(
+        'Suspend whatever scaled the StatefulSet up, then run Restore… again. That replaces anything its pods have written since.',
+      ),
+  },
   settling: {
     summary: () => l10n.t('Ready, but not available yet'),
     remedy: () =>

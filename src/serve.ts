@@ -45,12 +45,12 @@ export function serve(router: RequestRouter, env: Env, clock: Clock): Disposable
   serveLookups(router, services);
   serveLogs(services);
   serveShells(services);
-  serveFiles(services);
+  const backupsOf = serveFiles(services);
   serveTools(services);
 
   serveApply(services);
   serveEdits(services, env);
-  servePlans(services, forwards);
+  servePlans(services, { forwards, backupsOf });
   serveRollout(services);
   return disposables;
 }

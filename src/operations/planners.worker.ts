@@ -45,6 +45,9 @@ const planners: { readonly [T in Operation['type']]: Planner<T> } = {
   repair: planRepair,
   finishRepair: planFinishRepair,
   browse: planBrowse,
+  // Only these need the code that reads archives.
+  backUp: async (...args) => (await import('./backup/planBackUp.worker.ts')).planBackUp(...args),
+  restore: async (...args) => (await import('./backup/planRestore.worker.ts')).planRestore(...args),
   grow: planGrow,
   replaceVolume: planReplaceVolume,
   resume: planResume,

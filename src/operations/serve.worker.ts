@@ -32,12 +32,21 @@ import {
 import { readCounts } from './scale/readCounts.worker.ts';
 import { savedSetChanged } from './volumes/protocol.ts';
 
+/** Returns the function that runs a step of Back Up or Restore in a session. */
+export type BackupsOf = (session: Session, signal: AbortSignal) => Runner['copyVolumes'];
+
+/** What plans need from features. */
+interface Features {
+  /** The port forwards, whose outage is measured when a step replaces a pod. */
+  readonly forwards: ForwardList;
+  readonly backupsOf: BackupsOf;
+}
+
 /**
  * Answers the requests of `confirmPlan`: first for a plan to show, then to run the operation. The worker runs
  * only steps that it has just planned, never any from the other thread.
- * @param forwards the port forwards, whose outage is measured when a step replaces a pod
  */
-export function servePlans(services: ViewServices, forwards: ForwardList): void {
+export function servePlans(services: ViewServices, features: Features): void {
   const { router, sessions } = services;
   const openSession = async ({ target, operation }: PlanRequest): Promise<Session> => {
     const session = await sessions.openForCluster(target);
@@ -70,7 +79,7 @@ export function servePlans(services: ViewServices, forwards: ForwardList): void 
     if (isPreview(request.operation)) throw new Error("A preview can't run");
     const session = await openSession(request);
     return sessions.keepAliveDuring(session, () =>
-      runIfConfirmed(services, forwards, session, request, signal),
+      runIfConfirmed(services, features, session, request, signal),
     );
   });
   router.on(planRequests.readSet, async ({ set }, signal) => {
@@ -90,7 +99,7 @@ function isPreview(operation: Operation): boolean {
 /** Plans again, and runs the new plan. Returns it instead if it is refused or has unconfirmed terms. */
 async function runIfConfirmed(
   services: ViewServices,
-  forwards: ForwardList,
+  { forwards, backupsOf }: Features,
   session: Session,
   { operation, confirmed, id }: RunRequest,
   signal: AbortSignal,
@@ -115,6 +124,7 @@ async function runIfConfirmed(
     client,
     signal,
     readSecrets,
+    copyVolumes: backupsOf(session, signal),
     report: (progress) => router.notify(planProgress, { id, ...progress }),
     ...sessionActions(services, forwards, session, signal),
   };

@@ -232,6 +232,8 @@ export interface MembersDefinition {
   readonly isAlone?: (container: Container) => boolean;
   /** Returns the variables for a fixed list of all members, and those for a member's own ID. */
   readonly listVariables?: (container: Container) => MemberList | undefined;
+  /** Returns whether the data has the members' host names, so that it works only under these. */
+  readonly storeHostNames?: (container: Container) => boolean;
   /** Returns undefined unless members are recorded in the system's data, and so outlive their pods. */
   readonly registration?: (container: Container) => Registration | undefined;
 }

@@ -9,7 +9,8 @@ import { confirmByName } from '../../operations/confirm.ui.ts';
 import { type FilesDeps, makeReachable, withFileProgress } from './browseFiles.ui.ts';
 import type { FileNode } from './filesView.ui.ts';
 import { changeOf, type OpenVolume, uriOf } from './fileSystem.ui.ts';
-import { sizeText, volumeLabel } from './fileText.ts';
+import { sizeText } from '../../base/sizeText.ts';
+import { volumeLabel } from './fileText.ts';
 import { type Entry, fileRequests, type Upload, type UploadPreview, type Volume } from './protocol.ts';
 
 // The commands of the Files view.
@@ -266,7 +267,7 @@ export async function downloadFiles(deps: FilesDeps, arg?: unknown): Promise<voi
 }
 
 /** Returns files or folders that the worker can access. @throws UserError */
-async function chooseLocal(
+export async function chooseLocal(
   options: vscode.OpenDialogOptions,
 ): Promise<readonly [vscode.Uri, ...vscode.Uri[]]> {
   const [first, ...others] =

@@ -13,7 +13,8 @@ import { showError, withPlainErrors } from '../../host/errors.ts';
 import { notify, withViewProgress } from '../../host/notify.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { closedError, keyOf, type OpenVolume, uriOf, VolumeFileSystem } from './fileSystem.ui.ts';
-import { sizeText, volumeLabel } from './fileText.ts';
+import { sizeText } from '../../base/sizeText.ts';
+import { volumeLabel } from './fileText.ts';
 import { type Entry, fileRequests, type FolderSize, type Volume } from './protocol.ts';
 import type { UnclosedVolumes } from './unclosedVolumes.ui.ts';
 

@@ -1,3 +1,4 @@
+import type { Backup } from '../../plans/model/backup.ts';
 import { notification, request } from '../../rpc/messages.ts';
 import type { ClusterRef, PodRef } from '../../state/objects/refs.ts';
 
@@ -92,6 +93,10 @@ export interface UploadPreview {
 export type Replaces = string;
 
 export const fileRequests = {
+  /** @throws UserError (`invalid`) unless the folder has a backup */
+  readBackup: request<{ folder: string }, Backup>('backup/read'),
+  /** Reads all archives, with progress. @throws UserError (`invalid`) if the backup is damaged */
+  checkBackup: request<{ id: string; folder: string }, void>('backup/check'),
   /** Returns the names of the contexts whose volumes can be neither read nor changed. */
   readOnlyContexts: request<void, readonly string[]>('files/readOnlyContexts'),
   claim: request<Omit<Volume, 'uid'>, Volume>('files/claim'),

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { sizeText } from './fileText.ts';
+import { sizeText } from '../../base/sizeText.ts';
 import type { Entry, FolderSize, Replaces } from './protocol.ts';
 import { type Access, type Chunks, damaged, MAX_SILENCE, runScript } from './runScript.worker.ts';
 import { scripts } from './scripts.ts';

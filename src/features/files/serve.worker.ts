@@ -2,15 +2,17 @@ import { posix } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { logText, UserError } from '../../base/errors.ts';
 import { readOnlyError } from '../../kube/api/api.ts';
+import type { BackupsOf } from '../../operations/serve.worker.ts';
 import type { Request } from '../../rpc/messages.ts';
 import { matchesContext } from '../../state/objects/contexts.ts';
-import type { ClusterRef } from '../../state/objects/refs.ts';
+import { type ClusterRef, clusterRef } from '../../state/objects/refs.ts';
 import type { Services } from '../../state/session/services.ts';
 import type { Session } from '../../state/session/session.ts';
 import { measureWithDf } from '../../views/polls/df.worker.ts';
 import type { ViewServices } from '../../views/services.ts';
 import { accessToChange, accessToRead, findUsingContainer, reach } from './access.worker.ts';
-import { sizeText, volumeLabel } from './fileText.ts';
+import { sizeText } from '../../base/sizeText.ts';
+import { volumeLabel } from './fileText.ts';
 import { Helper } from './helper.worker.ts';
 import { fileProgress, fileRequests, type Location } from './protocol.ts';
 import {
@@ -28,7 +30,8 @@ import { findSiblings, presenceOf, type Scope, volumeOfClaim, volumesOfPod } fro
 
 const PROGRESS_INTERVAL = 200;
 
-export function serveFiles(services: ViewServices): void {
+/** Returns what the steps of Back Up and Restore need. */
+export function serveFiles(services: ViewServices): BackupsOf {
   const { router, sessions, disposables } = services;
   /** Handles a request with the session of its volume's cluster. */
   function on<P extends ClusterRef | { readonly volume: ClusterRef }, R>(
@@ -76,11 +79,12 @@ export function serveFiles(services: ViewServices): void {
     helpersByClaim.set(volume.uid, helper);
     await helper.start(scope, (message) => router.notify(fileProgress, { id, message }));
   });
-  router.on(fileRequests.close, async ({ uid }) => {
+  const close = async ({ uid = '' }: { readonly uid?: string | undefined }): Promise<void> => {
     const helper = helpersByClaim.get(uid);
     helpersByClaim.delete(uid);
     await helper?.remove();
-  });
+  };
+  router.on(fileRequests.close, close);
 
   const onRead = <R>(type: Request<Location, R>, read: (access: Access, path: string) => Promise<R>) =>
     on(type, async (scope, { volume, path }) => read(await accessToRead(scope, volume), path));
@@ -119,6 +123,19 @@ export function serveFiles(services: ViewServices): void {
     const { upload } = await import('./upload.worker.ts');
     await upload(await accessToChange(scope, request), request, createProgressReporter(services, request.id));
   });
+
+  const loadBackups = () => import('./backup/backups.worker.ts');
+  router.on(fileRequests.readBackup, async ({ folder }) => (await loadBackups()).readBackup(folder));
+  router.on(fileRequests.checkBackup, async ({ id, folder }, signal) =>
+    (await loadBackups()).checkBackup(folder, signal, createProgressReporter(services, id)),
+  );
+  return (session, signal) => async (step, report) => {
+    // The temporary pods of Browse Files would see the files change, and keep the volumes on their nodes.
+    await Promise.all(step.claims.map(({ object }) => close(object)));
+    const run = { services, client: session.client, cluster: clusterRef(session.store), signal, report };
+    const { backUp, restore } = await loadBackups();
+    await (step.type === 'backUp' ? backUp(run, session, step) : restore(run, session, step));
+  };
 }
 
 function createProgressReporter({ router, clock }: Services, id: string): OnProgress {

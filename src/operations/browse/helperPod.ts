@@ -25,6 +25,8 @@ export interface HelperOptions {
   readonly tolerations: Json<V1PodSpec>['tolerations'];
   readonly resources: Json<V1Container>['resources'];
   readonly readOnly: boolean;
+  /** Further groups, which the user can then give to files. */
+  readonly groups?: readonly number[] | undefined;
 }
 
 /** Returns the user, groups and SELinux options with which a set's pods access the volume. */
@@ -50,7 +52,7 @@ export function identityOf(origin: Origin | undefined): Json<V1PodSecurityContex
 
 /** Returns a pod that only mounts a claim. Unless it runs as root, it meets Pod Security's `restricted`. */
 export function helperPod(options: HelperOptions): Json<V1PodTemplateSpec> {
-  const { claim, image, user, origin, tolerations, resources, readOnly } = options;
+  const { claim, image, user, origin, tolerations, resources, readOnly, groups = [] } = options;
   const { imagePullSecrets, nodeSelector } = origin?.spec ?? {};
   const identity = identityOf(origin);
   const isRoot = user === 0;
@@ -72,6 +74,7 @@ export function helperPod(options: HelperOptions): Json<V1PodTemplateSpec> {
       imagePullSecrets,
       securityContext: {
         ...identity,
+        supplementalGroups: [...new Set([...(identity.supplementalGroups ?? []), ...groups])],
         runAsUser: user,
         runAsGroup: identity.runAsGroup ?? user,
         runAsNonRoot: !isRoot,

@@ -62,7 +62,7 @@ export async function planBrowse(snapshot: Snapshot, operation: OperationOf<'bro
   };
 }
 
-async function resourcesIn({ client, signal, items }: Snapshot, namespace: string) {
+export async function resourcesIn({ client, signal, items }: Snapshot, namespace: string) {
   const { core } = await typedClients(client, { signal });
   const ranges = await core.listNamespacedLimitRange({ namespace }).catch(ifForbidden(undefined));
   const quotas = [...items.values()].filter((item) => hasType(item, types.Quota)).map(({ raw }) => raw);
@@ -89,7 +89,7 @@ async function taintsAround(snapshot: Snapshot, claim: SimulatedObject): Promise
 }
 
 /** Returns the pod after a dry run, or its rejection. A Job's dry run skips Pod Security and pod quotas. */
-async function admit(
+export async function admit(
   { dryRun, signal }: Snapshot,
   namespace: string,
   name: string,

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { Condition } from '../model/consequences.ts';
 import { refOf } from '../model/item.ts';
 import { availabilityRiskTypes } from './availabilityRiskTypes.ts';
+import { backupRiskTypes } from './backupRiskTypes.ts';
 import { dataRiskTypes } from './dataRiskTypes.ts';
 import { drainRiskTypes } from './drainRiskTypes.ts';
 import { managerRiskTypes } from './managerRiskTypes.ts';
@@ -15,6 +16,7 @@ export const riskTypes = {
   ...dataRiskTypes,
   ...metDataRiskTypes,
   ...availabilityRiskTypes,
+  ...backupRiskTypes,
   ...drainRiskTypes,
   ...managerRiskTypes,
   ...otherRiskTypes,
@@ -36,6 +38,7 @@ export type RefusalCode =
   | 'owner-missing'
   | 'duplicate'
   | 'edit-conflict'
+  | 'restore-unfinished'
   | 'smaller'
   | 'terminating'
   | 'unknown-user'

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { RESTORE_MARK } from '../../state/objects/stopNote.ts';
 import type { Refusal, Risk } from '../dialog/riskTypes.ts';
-import { isClaim, isPod, type SetItem, types } from '../model/item.ts';
+import { isClaim, isPod, type SetItem, type SimulatedObject, types } from '../model/item.ts';
 import { isUnchecked, reclaimPolicyOf, volumeOf } from '../model/model.ts';
 import { hasLostVolume, hasUnknownContents } from '../simulation/dataAtStake.ts';
 import { lacksClaims } from '../simulation/statefulSetController.ts';
@@ -39,6 +40,23 @@ export function* claimsInUse({ steps, model, claimUsers }: Forecast): Iterable<R
       yield { code: 'claim-in-use', level: 'refusal', message };
     }
   }
+}
+
+/** Refuses to start a pod on half a restore. A drain only moves a pod that somebody else has started. */
+export function startsOnMarkedClaims({ model, steps }: Forecast): Iterable<Refusal> {
+  if (steps.some(({ type }) => type === 'evictPod')) return [];
+  return findMarkedClaims(model.newPods.flatMap((pod) => model.claimsOf(pod)));
+}
+
+export function* findMarkedClaims(claims: readonly SimulatedObject[]): Iterable<Refusal> {
+  const marked = claims.find(({ raw }) => RESTORE_MARK in (raw.metadata?.annotations ?? {}));
+  if (!marked) return;
+  const message = l10n.t(
+    'The restore of claim {0} is unfinished, so its data may be incomplete. Run Restore again. To use the data anyway, remove the annotation {1} from the claims.',
+    marked.name,
+    RESTORE_MARK,
+  );
+  yield { code: 'restore-unfinished', level: 'refusal', message };
 }
 
 export function* dataLoss({ effects, model, rollouts }: Forecast): Iterable<Risk> {

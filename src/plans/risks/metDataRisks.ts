@@ -48,7 +48,7 @@ function canHold({ rollouts }: Forecast, { uid, kind, raw }: SetItem): boolean {
   return isStart && kind === 'StatefulSet' && type === 'RollingUpdate' && !rollingUpdate?.partition;
 }
 
-function riskOf(difference: Difference, set: SetItem, suggestsHold: boolean): Risk {
+export function riskOf(difference: Difference, set: SetItem, suggestsHold: boolean): Risk {
   const { namespace } = set;
   if (difference.type === 'generatedPassword')
     return { code: 'password-regenerated', namespace, name: difference.secret };

@@ -13,6 +13,7 @@ import {
   newClaimTemplates,
   releasedVolumes,
   retention,
+  startsOnMarkedClaims,
   terminatingClaims,
 } from './claimRisks.ts';
 import { staleEnvironment } from './environmentRisks.ts';
@@ -35,6 +36,7 @@ import { delays } from './waitRisks.ts';
 /** To add a risk to every plan, dialog and `cli plan`, add a function here, and name its future. */
 const checks: readonly Check[] = [
   inHealed(claimsInUse),
+  inHealed(startsOnMarkedClaims),
   inExpected(exceededQuotas),
   asLoss(dataLoss),
   inHealed(claimsAtRisk),

@@ -1,25 +1,13 @@
 import type { Api } from '../../kube/api/api.ts';
 import type { Permission, RawObject } from '../../kube/api/types.ts';
-import type { ExtraType } from '../model/extra.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
 import type { SavedSet } from '../model/savedSet.ts';
+import type { BaseStep } from './baseStep.ts';
+import type { BackUpStep, RestoreStep } from './helpers/copySteps.ts';
 import type { KubectlCommand } from './helpers/kubectl.ts';
 
-/** A step is one change that Kube Sets makes. Controllers do everything else. */
-export interface BaseStep {
-  readonly type: string;
-  readonly object: StepObject;
-  /**
-   * How the step goes beyond what kubectl does for the same request, or false if the user has asked for it.
-   * The dialog states an extra first, and Enter doesn't confirm it.
-   */
-  readonly extra: ExtraType | false;
-  /** After a step has failed, only the steps of other groups run. */
-  readonly group?: string;
-  /** What the server has changed beyond the step in its dry run, as a merge patch. */
-  readonly mutation?: object;
-}
+export type { BaseStep };
 
 /** Everything that one kind of step does. Each has a file in this folder, and a line in table.worker.ts. */
 export interface StepHandler<S extends BaseStep> {
@@ -86,6 +74,8 @@ export interface StepRunner {
   readonly signal: AbortSignal;
   readonly savedSets: SavedSetStore;
   readonly watches: EvictionWatches;
+  /** Stops a set, copies its volumes through temporary pods, and starts it again. */
+  copyVolumes(step: BackUpStep | RestoreStep, report: (message: string) => void): Promise<void>;
   /** Returns the first member of a set that isn't ready according to the watches. */
   findUnready(set: StepObject): Promise<string | undefined>;
   /** Deletes a pod if `hasTurn` returns true, and waits until its successor is ready. */

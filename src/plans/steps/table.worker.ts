@@ -1,6 +1,7 @@
 import { addDebugContainerHandler } from './addDebugContainer.worker.ts';
 import { applyHandler } from './apply.worker.ts';
 import { beginRepairHandler } from './beginRepair.worker.ts';
+import { backUpHandler, restoreHandler } from './copyVolumes.worker.ts';
 import { createHelperHandler } from './createHelper.worker.ts';
 import { deleteHandler } from './delete.worker.ts';
 import { deleteClaimHandler } from './deleteClaim.worker.ts';
@@ -21,6 +22,7 @@ import type { StepHandler } from './stepHandler.ts';
 const handlers = [
   addDebugContainerHandler,
   applyHandler,
+  backUpHandler,
   beginRepairHandler,
   createHelperHandler,
   deleteHandler,
@@ -35,6 +37,7 @@ const handlers = [
   patchHandler,
   recreateSetHandler,
   replacePodHandler,
+  restoreHandler,
   retainClaimsHandler,
 ];
 

@@ -165,3 +165,10 @@ export function managerText({ type, kind, name }: Manager): string {
   if (type === 'helm') return l10n.t('Helm release {0}', name);
   return type === 'argocd' && name ? l10n.t('Argo CD application {0}', name) : `${kind} ${name}`.trim();
 }
+
+/** Names the manager or the owner of an object, which would undo a change of its contents. */
+export function ownerText(kind: string, metadata: Metadata | undefined): string | undefined {
+  const manager = detectManager(kind, metadata);
+  const [first] = metadata?.ownerReferences ?? [];
+  return manager ? managerText(manager) : first && `${first.kind} ${first.name}`;
+}

@@ -86,6 +86,7 @@ export const mongodb: SystemDefinition = {
   members: {
     findPeers: true,
     isVoter: isReplicaSetMember,
+    storeHostNames: isReplicaSetMember,
     joinedBy: /--replSet\b|--configsvr|--shardsvr|_REPLICA_SET_/,
     areSingleByDefault: true,
     registration,

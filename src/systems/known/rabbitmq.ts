@@ -45,5 +45,5 @@ export const rabbitmq: SystemDefinition = {
       { names: ['RABBITMQ_USE_LONGNAME'], byDefault: () => 'no' },
     ],
   },
-  members: { findPeers: true, isVoter: () => true },
+  members: { findPeers: true, isVoter: () => true, storeHostNames: () => true },
 };

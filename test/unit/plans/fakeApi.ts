@@ -134,6 +134,7 @@ export class FakeApi implements Api {
       watches: fakeWatches,
       report: () => undefined,
       findUnready: () => Promise.resolve(undefined),
+      copyVolumes: () => assert.fail('No volume may be copied'),
       replacePod: () => assert.fail('No pod may be replaced'),
       ...more,
     };

@@ -57,7 +57,7 @@ function writeOfGeneratedSecret({ steps }: Future, { raw, namespace }: SetItem) 
   return steps.find(({ object }) => nameKey(object) === key);
 }
 
-function passwordVariables(facts: SystemFacts | undefined): readonly string[] {
+export function passwordVariables(facts: SystemFacts | undefined): readonly string[] {
   const { password = [], 'root-password': rootPassword = [] } = facts?.login ?? {};
   return facts?.keepsFirstPassword ? [...password, ...rootPassword] : [];
 }

@@ -42,7 +42,7 @@ export interface Value {
   readonly keys: readonly { readonly source: KeySource; readonly value: string | undefined }[];
 }
 
-type FindObject = (source: Pick<KeySource, 'kind' | 'name'>) => SimulatedObject | undefined;
+export type FindObject = (source: Pick<KeySource, 'kind' | 'name'>) => SimulatedObject | undefined;
 
 /** Returns how to find a set's Secrets and ConfigMaps before and after a change. */
 export function objectFinders(
@@ -70,18 +70,46 @@ export function compareSettings(
   return (facts.data?.lastingSettings ?? []).flatMap((setting) => {
     const old = readSetting(setting, before, find.before, isBeforeComplete);
     const next = readSetting(setting, after, find.after, isAfterComplete);
-    if (isHarmless(setting, old, next)) return [];
-    const [first = ''] = setting.names;
-    return {
-      type: 'setting',
-      facts,
-      name: isOption(first) ? first.slice(2) : (next.name ?? old.name ?? first),
-      isReadOnce: setting.isReadOnce ?? false,
-      isChanged: old.text !== undefined && next.text !== undefined,
-      isTurnedOn: next.text?.endsWith('yes') === true && old.text !== 'yes',
-      source: next.value?.keys.at(-1)?.source,
-    };
+    return compareReadings(facts, setting, old, next);
   });
+}
+
+/** Returns the lasting settings of a server that can be read, by their first name, for a backup. */
+export function readLastingValues(facts: SystemFacts, side: Side, find: FindObject): Record<string, string> {
+  const isComplete = unreadConfigMaps(side, find).length === 0;
+  const entries = (facts.data?.lastingSettings ?? []).flatMap((setting) => {
+    const { text } = readSetting(setting, side, find, isComplete);
+    return text === undefined ? [] : [[setting.names[0] ?? '', text] as const];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Like {@link compareSettings}, with the result of {@link readLastingValues} as the earlier side. */
+export function compareWithValues(
+  facts: SystemFacts,
+  values: Readonly<Record<string, string>>,
+  side: Side,
+  find: FindObject,
+): readonly SettingDifference[] {
+  const isComplete = unreadConfigMaps(side, find).length === 0;
+  return (facts.data?.lastingSettings ?? []).flatMap((setting) => {
+    const text = values[setting.names[0] ?? ''];
+    return compareReadings(facts, setting, { text, value: { text, keys: [] } }, readSetting(setting, side, find, isComplete));
+  });
+}
+
+function compareReadings(facts: SystemFacts, setting: LastingSetting, old: Reading, next: Reading): readonly SettingDifference[] {
+  if (isHarmless(setting, old, next)) return [];
+  const [first = ''] = setting.names;
+  return [{
+    type: 'setting',
+    facts,
+    name: isOption(first) ? first.slice(2) : (next.name ?? old.name ?? first),
+    isReadOnce: setting.isReadOnce ?? false,
+    isChanged: old.text !== undefined && next.text !== undefined,
+    isTurnedOn: next.text?.endsWith('yes') === true && old.text !== 'yes',
+    source: next.value?.keys.at(-1)?.source,
+  }];
 }
 
 interface Reading {

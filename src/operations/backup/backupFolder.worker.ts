@@ -1,0 +1,119 @@
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import * as l10n from '@vscode/l10n';
+import { isMap } from '../../base/json.ts';
+import { exactly, isNumber, isString, listOf, mapOf, objectWith, optional, type Shape } from '../../base/shapes.ts';
+import { decodeText } from '../../base/text.ts';
+import type { Backup, BackupOrigin, Passwords, SavedClaim, SavedServer } from '../../plans/model/backup.ts';
+import { invalidError } from '../../plans/model/errors.ts';
+
+// A backup on the user's disk. It is stored data: see "Stored state" in docs/architecture.md.
+
+const DESCRIPTION = 'backup.json';
+const PASSWORDS = 'passwords.json';
+
+const isBoolean = exactly(true, false);
+/** A claim's name becomes that of a file. */
+const isClaimName: Shape<string> = (value): value is string => isString(value) && /^[a-z\d][a-z\d.-]*$/.test(value);
+const isDate: Shape<string> = (value): value is string => isString(value) && !Number.isNaN(Date.parse(value));
+
+const isBackup = objectWith<Backup>({
+  format: exactly(1),
+  createdAt: isDate,
+  set: objectWith<BackupOrigin>({ context: isString, namespace: isString, name: isString, serviceName: isString }),
+  servers: listOf(
+    objectWith<SavedServer>({
+      container: isString,
+      image: isString,
+      isBitnami: isBoolean,
+      storesHostNames: isBoolean,
+      dataDirectory: optional(isString),
+      settings: mapOf(isString),
+    }),
+  ),
+  claims: listOf(
+    objectWith<SavedClaim>({
+      name: isClaimName,
+      template: isString,
+      ordinal: isNumber,
+      sha256: isString,
+      archiveBytes: isNumber,
+      usedBytes: isNumber,
+      capacityBytes: isNumber,
+      user: optional(isNumber),
+    }),
+  ),
+  passwords: listOf(isString),
+  killedPods: listOf(isString),
+});
+
+export function archivePath(folder: string, claim: string): string {
+  return join(folder, `${claim}.tar.gz`);
+}
+
+/** @throws UserError (`invalid`) unless the folder has a backup in a known format */
+export async function readBackup(folder: string): Promise<Backup> {
+  const backup = await readJson(folder, DESCRIPTION, l10n.t('Select the folder that Back Up has created.'));
+  if (isBackup(backup)) return backup;
+  if (isMap(backup) && Number(backup['format']) > 1)
+    throw invalidError(l10n.t('This backup is from a later release of Kube Sets.'), l10n.t('Update Kube Sets.'));
+  throw damagedError(folder, DESCRIPTION);
+}
+
+/** @throws UserError (`invalid`) if one of the backup's passwords is missing */
+export async function readPasswords(folder: string, { passwords: names }: Backup): Promise<Passwords> {
+  if (names.length === 0) return {};
+  const remedy = l10n.t('Put it back. To restore without it, empty the list "passwords" in {0}.', DESCRIPTION);
+  const passwords = await readJson(folder, PASSWORDS, remedy);
+  if (mapOf(isString)(passwords) && names.every((name) => Object.hasOwn(passwords, name))) return passwords;
+  throw damagedError(folder, PASSWORDS);
+}
+
+async function readJson(folder: string, name: string, remedy: string): Promise<unknown> {
+  const bytes = await readFile(join(folder, name)).catch(() => {
+    throw invalidError(l10n.t("Can't read {0} in {1}.", name, folder), remedy);
+  });
+  try {
+    return JSON.parse(decodeText(bytes));
+  } catch {
+    // The parser's message would quote a password.
+    throw damagedError(folder, name);
+  }
+}
+
+function damagedError(folder: string, name: string): Error {
+  return invalidError(l10n.t('{0} in {1} is damaged.', name, folder), l10n.t('Use another backup.'));
+}
+
+/** A backup that is being written. It gets its name only when it is complete. */
+export class NewBackup {
+  /** The folder that has the files until then. */
+  readonly folder: string;
+  readonly #target: string;
+
+  constructor(target: string) {
+    this.#target = target;
+    this.folder = join(dirname(target), `.${basename(target)}.incomplete`);
+  }
+
+  async create(): Promise<void> {
+    await mkdir(this.folder, { mode: 0o700 });
+    await this.#write('.gitignore', '*\n');
+  }
+
+  async complete(backup: Omit<Backup, 'format' | 'passwords'>, passwords: Passwords): Promise<void> {
+    const description: Backup = { format: 1, ...backup, passwords: Object.keys(passwords) };
+    await this.#write(DESCRIPTION, `${JSON.stringify(description, undefined, 2)}\n`);
+    if (description.passwords.length > 0) await this.#write(PASSWORDS, `${JSON.stringify(passwords, undefined, 2)}\n`);
+    await rename(this.folder, this.#target);
+  }
+
+  /** Does nothing once the backup is complete. */
+  discard(): Promise<void> {
+    return rm(this.folder, { recursive: true, force: true });
+  }
+
+  #write(name: string, text: string): Promise<void> {
+    return writeFile(join(this.folder, name), text, { mode: 0o600, flag: 'wx', flush: true });
+  }
+}

@@ -1,0 +1,154 @@
+import type { V1HorizontalPodAutoscaler, V1PersistentVolumeClaim } from '@kubernetes/client-node';
+import * as l10n from '@vscode/l10n';
+import { claimBase, claimName, compareNames, parseOrdinal } from '../../domain/names.ts';
+import { nano, parseQuantity } from '../../domain/quantity.ts';
+import type { Json } from '../../kube/api/types.ts';
+import type { Risk } from '../../plans/dialog/riskTypes.ts';
+import { deniedText } from '../../plans/preflight/trySteps.worker.ts';
+import type { ClaimPosition } from '../../plans/model/backup.ts';
+import { invalidError } from '../../plans/model/errors.ts';
+import { hasType, isClaim, isOwnedBy, type SetItem, type SimulatedObject, types } from '../../plans/model/item.ts';
+import { isUnchecked, Model } from '../../plans/model/model.ts';
+import type { NamedSet } from '../../plans/model/refs.ts';
+import { claimTemplatesOf, deletesClaims, isTemplateClaim } from '../../plans/model/sets.ts';
+import { readOperatorState } from '../../plans/preflight/operatorState.worker.ts';
+import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import { currentStorage } from '../../plans/risks/localDataRisks.ts';
+import { podSpecOf } from '../../plans/risks/metData/handovers.ts';
+import { findNames } from '../../state/needs/references.ts';
+import { detectManager, managerText } from '../../state/objects/managers.ts';
+import { readStoppingOperation } from '../../state/objects/stopNote.ts';
+
+// What Back Up and Restore both need of a StatefulSet. All other sets are refused before anything changes.
+
+export interface SetClaim extends ClaimPosition {
+  readonly item: SimulatedObject;
+  readonly capacityBytes: number;
+}
+
+export interface StoppableSet {
+  readonly set: SetItem;
+  /** The count afterward. After an interruption, it is the one from before. */
+  readonly replicas: number;
+  /** Those of all ordinals, including retained ones. */
+  readonly claims: readonly SetClaim[];
+  readonly risks: readonly Risk[];
+}
+
+/** These risks would only repeat that the set is stopped, and started as it was. */
+export const RISKS_OF_ANY_STOP: readonly Risk['code'][] = [
+  'no-ready-pod',
+  'majority',
+  'half-ready',
+  'budget',
+  'primary',
+  'members',
+  'separate-servers',
+  'managed',
+  'autoscaler',
+];
+
+/** @throws UserError (`invalid`) with the reason and a way on, if its claims can't be copied safely */
+export async function readStoppableSet(snapshot: Snapshot, wanted: NamedSet): Promise<StoppableSet> {
+  const set = await snapshot.set(wanted);
+  const { name, namespace, raw } = set;
+  if (set.isTerminating) throw invalidError(l10n.t('{0} is being deleted.', name));
+  if (claimTemplatesOf(set).length === 0)
+    throw invalidError(
+      l10n.t('{0} has no volume claim templates.', name),
+      l10n.t("Use the program's own tools, or Browse Files."),
+    );
+  if (deletesClaims(raw, 'whenScaled'))
+    throw invalidError(
+      l10n.t('Stopping {0} would delete its claims (whenScaled: Delete).', name),
+      l10n.t('Set whenScaled to Retain first.'),
+    );
+  for (const type of [types.Pod, types.Claim]) {
+    await snapshot.require(type, namespace);
+    if (isUnchecked(snapshot, type, namespace)) throw invalidError(deniedText(`list ${type.resource}`));
+  }
+  const maps = findNames('ConfigMap', podSpecOf(set));
+  const [starters] = await Promise.all([findStarters(snapshot, set), ...maps.map((map) => snapshot.loadConfigMap(namespace, map))]);
+  const model = new Model(snapshot);
+  assertDataInClaims(model, set);
+  const replicas = readStoppingOperation(raw)?.restart ?? raw.spec?.replicas ?? 1;
+  const claims = findClaims(snapshot, set, replicas);
+  for (const { item } of claims) assertUsable(model, set, item);
+  const risks = starters.length > 0 ? [{ code: 'must-be-suspended', set: name, starters } as const] : [];
+  return { set, replicas, claims, risks };
+}
+
+/** Returns who could start the pods meanwhile. @throws UserError if an operator certainly would */
+async function findStarters(snapshot: Snapshot, set: SetItem): Promise<readonly string[]> {
+  const manager = detectManager(set.kind, set.raw.metadata);
+  const state = manager?.type === 'operator' ? await readOperatorState(snapshot, set, manager) : undefined;
+  if (manager?.type === 'operator' && !state)
+    throw invalidError(
+      l10n.t('{0} is managed by {1}, whose operator would start its pods.', set.name, managerText(manager)),
+      l10n.t("Use the operator's own backups, or pause it first."),
+    );
+  const mayDeploy = manager?.type === 'argocd' || manager?.type === 'flux' || state?.type === 'unknown';
+  const autoscalers = snapshot.all.filter((item) => {
+    if (!hasType(item, types.Autoscaler) || item.namespace !== set.namespace) return false;
+    const target = (item.raw as Json<V1HorizontalPodAutoscaler>).spec?.scaleTargetRef;
+    return target?.kind === set.kind && target.name === set.name;
+  });
+  return [...(manager && mayDeploy ? [managerText(manager)] : []), ...autoscalers.map(({ kind, name }) => `${kind} ${name}`)];
+}
+
+function assertDataInClaims(model: Model, set: SetItem): void {
+  const pod = { name: `${set.name}-0`, namespace: set.namespace };
+  const outside = currentStorage(model, pod, podSpecOf(set), claimTemplatesOf(set))
+    .flatMap(({ directories }) => directories)
+    .filter(({ certainty }) => certainty !== 'doubtful')
+    .find(({ mount }) => mount?.storage !== 'claim' || !isTemplateClaim(mount.source ?? '', set));
+  if (!outside) return;
+  throw invalidError(
+    l10n.t("{0} keeps data in {1}, which isn't on a claim of the templates of {2}.", outside.facts.title, outside.path, set.name),
+    l10n.t("Use the system's own tools through a port forward."),
+  );
+}
+
+function findClaims({ all }: Snapshot, set: SetItem, replicas: number): readonly SetClaim[] {
+  const templates = claimTemplatesOf(set);
+  const claims = all
+    .filter((item) => isClaim(item) && item.namespace === set.namespace)
+    .sort((a, b) => compareNames(a.name, b.name))
+    .flatMap((item) =>
+      templates.flatMap((template) => {
+        const ordinal = parseOrdinal(claimBase(template, set.name), item.name);
+        const { storage = '0' } = (item.raw as Json<V1PersistentVolumeClaim>).status?.capacity ?? {};
+        const capacityBytes = Number((parseQuantity(storage) ?? 0n) / nano);
+        return ordinal === undefined ? [] : { item, template, ordinal, capacityBytes };
+      }),
+    );
+  const names = new Set(claims.map(({ item }) => item.name));
+  const start = set.raw.spec?.ordinals?.start ?? 0;
+  // The first missing claim ends this loop, however large the count is.
+  for (let ordinal = start; ordinal < start + Math.max(1, replicas); ordinal++) {
+    const missing = templates.map((one) => claimName(one, set.name, ordinal)).find((one) => !names.has(one));
+    if (missing !== undefined)
+      throw invalidError(
+        l10n.t("Claim {0} doesn't exist.", missing),
+        l10n.t('Start pod {0} once, so that it gets a new claim. If it waits for a failing pod, use Replace Volume on that one.', `${set.name}-${ordinal}`),
+      );
+  }
+  return claims;
+}
+
+function assertUsable(model: Model, set: SetItem, claim: SimulatedObject): void {
+  const { spec, status } = claim.raw as Json<V1PersistentVolumeClaim>;
+  const { name } = claim;
+  if (claim.isTerminating) throw invalidError(l10n.t('Claim {0} is being deleted.', name));
+  if (spec?.volumeMode === 'Block')
+    throw invalidError(l10n.t('{0} is a block device, so it has no files.', name), l10n.t('Use a volume snapshot.'));
+  if (status?.phase === 'Lost')
+    throw invalidError(l10n.t('Claim {0} has lost its volume.', name), l10n.t('Run Replace Volume first.'));
+  if (status?.phase !== 'Bound')
+    throw invalidError(
+      l10n.t("Claim {0} isn't bound to a volume.", name),
+      l10n.t('Start its pod once. If that pod is Pending, its row shows why.'),
+    );
+  const other = model.usersOf(claim).find((pod) => !pod.hasEnded && !isOwnedBy(pod, set));
+  if (other) throw invalidError(l10n.t('Pod {0} also uses claim {1}.', other.name, name), l10n.t('Stop that pod first.'));
+}

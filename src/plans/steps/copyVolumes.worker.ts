@@ -1,0 +1,85 @@
+import * as l10n from '@vscode/l10n';
+import type { Api } from '../../kube/api/api.ts';
+import type { Permission } from '../../kube/api/types.ts';
+import { RESTORE_MARK, STOP_NOTE } from '../../state/objects/stopNote.ts';
+import { objectLabel } from '../model/changeText.ts';
+import { types } from '../model/item.ts';
+import type { StepObject } from '../model/refs.ts';
+import type { BackUpStep, CopyStep, RestoreStep } from './helpers/copySteps.ts';
+import { mutatedError, permissionOn, tryPatch } from './helpers/requests.worker.ts';
+import { simulatePatch } from './patch.worker.ts';
+import type { Simulation, StepHandler, StepRunner } from './stepHandler.ts';
+
+// Back Up and Restore are one step each, because they must decide after a failure whether the set starts.
+
+const common = {
+  isSlow: true,
+  // Nothing in kubectl stops a set around a copy.
+  kubectl: () => undefined,
+  // The plan refuses a set whose scaling deletes claims.
+  canDeleteData: () => false,
+  run: (step: BackUpStep | RestoreStep, runner: StepRunner, report: (message: string) => void) =>
+    runner.copyVolumes(step, report),
+  simulate({ object, replicas }: CopyStep, simulation: Simulation): void {
+    const { model } = simulation;
+    const set = model.activate(object);
+    if (!set) return;
+    if (set.raw.spec?.replicas !== 0) simulatePatch(model, object, { spec: { replicas: 0 } });
+    for (const pod of model.podsOf(set)) model.deletePod(pod);
+    if (simulation.waitUntil(() => model.podsOf(set).length === 0) && replicas > 0)
+      simulatePatch(model, object, { spec: { replicas } });
+  },
+} as const;
+
+export const backUpHandler: StepHandler<BackUpStep> = {
+  ...common,
+  type: 'backUp',
+  text: ({ object, folder }) => l10n.t('Stop {0}, and save its claims in {1}', objectLabel(object), folder),
+  permissions: copyPermissions,
+  dryRun: tryStop,
+};
+
+export const restoreHandler: StepHandler<RestoreStep> = {
+  ...common,
+  type: 'restore',
+  text: ({ object, folder }) => l10n.t('Stop {0}, and replace its data with {1}', objectLabel(object), folder),
+  permissions: (step) => [
+    ...copyPermissions(step),
+    ...[...step.claims, ...step.secrets].map(({ object }) => permissionOn(object, 'patch')),
+  ],
+  simulate(step, simulation) {
+    // The restore may be the remedy for a failing pod.
+    const set = simulation.model.find(step.object);
+    for (const pod of set ? simulation.model.podsOf(set) : []) simulation.model.retried.add(pod);
+    common.simulate(step, simulation);
+  },
+  async dryRun(step, api, signal) {
+    await tryStop(step, api, signal);
+    const mark = { metadata: { annotations: { [RESTORE_MARK]: 'check' } } };
+    const writes = [...step.claims.map(({ object }) => ({ object, patch: mark })), ...step.secrets];
+    await Promise.all(writes.map(({ object, patch }) => tryPatch(api, object, patch, { signal })));
+  },
+};
+
+function copyPermissions({ object }: CopyStep): readonly Permission[] {
+  const { namespace } = object;
+  const [job, pod] = [types.Job, types.Pod].map((type) => ({ ...type, namespace, name: '' })) as [StepObject, StepObject];
+  return [
+    permissionOn(object, 'patch'),
+    permissionOn(object, 'patch', 'scale'),
+    permissionOn(pod, 'delete'),
+    permissionOn(pod, 'create', 'exec'),
+    ...['create', 'patch', 'delete'].map((verb) => ({ ...permissionOn(job, verb), name: undefined })),
+  ];
+}
+
+/** @throws UserError if admission would reject the stop, or overrule it */
+async function tryStop({ object }: CopyStep, api: Api, signal: AbortSignal | undefined): Promise<void> {
+  const note = { metadata: { annotations: { [STOP_NOTE]: 'check' } } };
+  const mutations = await Promise.all([
+    tryPatch(api, object, note, { signal }),
+    tryPatch(api, object, { spec: { replicas: 0 } }, { signal, subresource: 'scale' }),
+  ]);
+  if (mutations.some((mutation) => mutation !== undefined && 'spec' in mutation))
+    throw mutatedError(l10n.t('Admission changes the spec of {0}.', object.name));
+}

@@ -60,7 +60,7 @@ fail() {
  * to descriptor 3, and a copy for the checksum to standard output. The script then waits for a byte, because
  * runtimes can drop the unread output of a program that has ended (kubernetes/kubernetes#124571).
  */
-function withTrailer(body: string, { hasInput = false } = {}): string {
+export function withTrailer(body: string, { hasInput = false } = {}): string {
   // If a program ends with unread input, its connection can hang.
   const discardInput = hasInput ? 'case $result in 000*) ;; *) cat >/dev/null ;; esac' : '';
   return `
@@ -83,7 +83,7 @@ wait`;
 }
 
 /** Like {@link withTrailer}, for a body that uses only standard output. Some shells lack `pipefail`. */
-function script(body: string): string {
+export function script(body: string): string {
   return withTrailer(`
 exec 4>&1
 code=$({ { (${body}

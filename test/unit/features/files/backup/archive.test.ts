@@ -1,0 +1,226 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import * as fs from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { it, type TestContext } from 'node:test';
+import { restoreVolume, saveVolume } from '../../../../../src/features/files/backup/archive.worker.ts';
+import { ARCHIVE_PROBE } from '../../../../../src/features/files/backup/archiveScripts.ts';
+import { describeWithEachToolSet, type FakeContainer, ignore, newFolder } from '../fakeContainer.ts';
+import { addLostAndFound, asRoot, check, GROUP, newVolume, restore, save, treeOf, USER } from './volumes.ts';
+
+function giveToUser(path: string): void {
+  execFileSync('chown', ['-hR', `${USER}:${GROUP}`, path]);
+}
+
+/** Gives a container a file system of its own. */
+function mount(t: TestContext, container: FakeContainer, options: string): FakeContainer {
+  const root = fs.mkdtempSync(join(container.root, '../mount-'));
+  execFileSync('mount', ['-t', 'tmpfs', '-o', options, 'tmpfs', root]);
+  t.after(() => execFileSync('umount', ['--lazy', root]));
+  return Object.assign(container, { root });
+}
+
+/** Changes what a container receives of an archive. Without a result, the connection is cut. */
+function tamper(container: FakeContainer, change: (data: Buffer) => Buffer | undefined): () => void {
+  const start = container.start.bind(container);
+  container.start = async (command) => {
+    const program = await start(command);
+    const write = (data: Uint8Array): Promise<void> => {
+      const changed = data.length > 10_000 ? change(Buffer.from(data)) : data;
+      if (changed) return program.write(changed);
+      program.disconnect();
+      return Promise.resolve();
+    };
+    return { ...program, write };
+  };
+  return () => (container.start = start);
+}
+
+/** Lets time pass meanwhile, because a failed script ends only when its connection times out. */
+async function withTime<T>({ clock }: FakeContainer, work: Promise<T>): Promise<T> {
+  const timer = setInterval(() => void clock.advance(100), 10);
+  return work.finally(() => clearInterval(timer));
+}
+
+describeWithEachToolSet((bin) => {
+  const isBusyBox = fs.realpathSync(join(bin, 'sh')).endsWith('busybox');
+  const database = (user = USER): FakeContainer => {
+    const container = newVolume(bin, user);
+    container.put('data/rows', randomBytes(400_000));
+    giveToUser(container.root);
+    return container;
+  };
+
+  it('finds all tools, or names the missing one', () => {
+    execFileSync(join(bin, 'sh'), ['-c', ARCHIVE_PROBE], { env: { PATH: `${bin}:/usr/bin` } });
+    const withoutTools = () => execFileSync('/bin/sh', ['-c', ARCHIVE_PROBE], { env: { PATH: newFolder() } });
+    assert.throws(withoutTools, { stdout: Buffer.from('cat\n') });
+  });
+
+  it("keeps MySQL's link, skips a socket, and reports progress", asRoot, async () => {
+    const [source, target] = [database(), newVolume(bin)];
+    fs.symlinkSync('/var/run/mysqld/mysqld.sock', join(source.root, 'data/mysql.sock'));
+    const server = createServer().listen(join(source.root, 'socket'));
+    await once(server.unref(), 'listening');
+    giveToUser(source.root);
+    const file = join(newFolder(), 'data.tar.gz');
+    let progress: unknown[] = [];
+    const saved = await saveVolume(source, file, (...values) => (progress = values));
+    const expected = treeOf(source.root);
+    delete expected['./socket'];
+    server.close();
+    assert.deepEqual(progress, [402_432, 402_432]);
+    assert.equal(fs.statSync(file).mode & 0o777, 0o600);
+    assert.ok(saved.usedBytes >= 400_000);
+    await restoreVolume(target, { file, ...saved }, [], (...values) => (progress = values));
+    assert.deepEqual(progress, [saved.bytes, saved.bytes]);
+    assert.deepEqual(treeOf(target.root), expected);
+    await assert.rejects(saveVolume(source, file, ignore), /EEXIST/);
+  });
+
+  it('copies a volume that has only lost+found', asRoot, async () => {
+    const [source, target] = [newVolume(bin), database()];
+    addLostAndFound(source);
+    await restore(target, await save(source));
+    assert.deepEqual(treeOf(target.root), treeOf(source.root));
+  });
+
+  for (const path of ['data/rows', 'data'])
+    it(`fails a backup if ${path} is unreadable`, asRoot, async () => {
+      const source = database();
+      fs.chmodSync(join(source.root, path), 0);
+      await assert.rejects(save(source), /data.*Permission denied/);
+    });
+
+  it('fails a backup with a device', asRoot, async () => {
+    const source = database(0);
+    execFileSync('mknod', [join(source.root, 'null'), 'c', '1', '3']);
+    await assert.rejects(save(source), /"\.\/null".*isn't a regular file/);
+  });
+
+  it('never loses the higher bits of an owner', asRoot, async () => {
+    const [source, target] = [database(0), newVolume(bin, 0)];
+    fs.chownSync(join(source.root, 'data/rows'), 1_000_680_000, 0);
+    if (isBusyBox) await assert.rejects(save(source), /can't store .* 1000680000/);
+    await restore(target, await save(Object.assign(newVolume('/usr/bin', 0), { root: source.root })));
+    assert.deepEqual(treeOf(target.root), treeOf(source.root));
+  });
+
+  it('fails a backup if the connection is cut, or a file appears', asRoot, async () => {
+    const source = database();
+    source.fault = async function* (output) {
+      let length = 0;
+      for await (const chunk of output) {
+        if ((length += chunk.length) > 100_000) return;
+        yield chunk;
+      }
+    };
+    await assert.rejects(save(source), /Lost connection/);
+    await Promise.all(source.ends);
+    source.fault = async function* (output) {
+      for await (const chunk of output) {
+        source.put('late', '');
+        yield chunk;
+      }
+    };
+    await assert.rejects(save(source), /changed/);
+  });
+
+  it('deletes nothing if the archive is damaged', asRoot, async () => {
+    const target = database();
+    const [archive, before] = [await save(database()), treeOf(target.root)];
+    fs.truncateSync(archive.file, archive.bytes - 1);
+    await assert.rejects(restoreVolume(target, archive, [], ignore), /is damaged/);
+    assert.deepEqual(treeOf(target.root), before);
+  });
+
+  it('fails a restore if other bytes arrive, even if gzip accepts them', asRoot, async () => {
+    const [archive, target] = [await save(database()), database()];
+    // The fifth byte of a gzip file is part of a time that no checksum covers.
+    tamper(target, (data) => (data.readUInt16BE() === 0x1f8b ? data.fill(7, 4, 5) : data));
+    await assert.rejects(withTime(target, restore(target, archive)), /incomplete or damaged/);
+  });
+
+  for (const user of [0, USER])
+    it(`leaves root's mount and subPath alone as user ${user}, also if interrupted`, asRoot, async () => {
+      const [source, target] = [database(), newVolume(bin, user)];
+      source.put('[a]/b/new', 'new');
+      giveToUser(source.root);
+      for (const path of ['data/old', '[a]/b/old', '[a]/old', 'a/old']) target.put(path, 'old');
+      giveToUser(target.root);
+      const kept = ['', 'data', '[a]/b'].map((path) => join(target.root, path));
+      for (const folder of kept) execFileSync('sh', ['-c', 'chown 0:0 "$0"; chmod 2775 "$0"', folder]);
+      const assertKept = (): void => {
+        for (const { uid, mode } of kept.map((folder) => fs.statSync(folder)))
+          assert.deepEqual([uid, mode], [0, 0o42775]);
+      };
+      const [archive, subPaths] = [await save(source), ['data', '[a]', '[a]/b', 'absent']];
+
+      let chunks = 0;
+      const repair = tamper(target, (data) => (++chunks < 4 ? data : undefined));
+      await assert.rejects(restore(target, archive, subPaths), { name: 'UserError' });
+      await Promise.all(target.ends);
+      assertKept();
+      repair();
+      await restore(target, archive, subPaths);
+      assertKept();
+      const ignored = { '.': '', './data': '', './[a]/b': '' };
+      assert.deepEqual({ ...treeOf(target.root), ...ignored }, { ...treeOf(source.root), ...ignored });
+    });
+
+  it("deletes nothing if root's subPath is a link in the backup", asRoot, async () => {
+    const [source, target] = [newVolume(bin, 0), newVolume(bin, 0)];
+    fs.symlinkSync('elsewhere', join(source.root, 'data'));
+    const file = target.put('data/rows', 'old');
+    await assert.rejects(restore(target, await save(source), ['data']), /not in the backup/);
+    assert.ok(fs.existsSync(file));
+  });
+
+  it('refuses a sparse file of 120 MiB for a volume of 100 MiB', asRoot, async (t) => {
+    const volume = mount(t, newVolume(bin, 0), 'size=100m');
+    fs.truncateSync(volume.put('sparse', ''), 120 << 20);
+    await assert.rejects(check(volume, await save(volume)), /don't fit: they need 120/);
+  });
+
+  it(
+    'counts the space and inodes that emptying frees, and fails if the volume fills up',
+    asRoot,
+    async (t) => {
+      const [source, target] = [database(), mount(t, newVolume(bin, 0), 'size=500k,nr_inodes=8')];
+      const archive = await save(source);
+      await restore(target, archive);
+      await restore(target, archive);
+      for (let i = 0; i < 8; i++) source.put(`empty-${i}`, '');
+      await assert.rejects(check(target, await save(source)), /Too many files/);
+      fs.rmSync(join(target.root, 'data'), { recursive: true });
+      target.put('lost+found/big', randomBytes(300_000));
+      await assert.rejects(check(target, archive), /don't fit/);
+      await assert.rejects(withTime(target, restoreVolume(target, archive, [], ignore)), /tar: /);
+    },
+  );
+
+  it('refuses a read-only volume', asRoot, async (t) => {
+    await assert.rejects(check(mount(t, newVolume(bin, 0), 'ro'), await save(database())), /read-only/);
+  });
+
+  it("refuses what the pod's user can't delete, write to or own", asRoot, async () => {
+    const [archive, target] = [await save(database()), database()];
+    // Kubernetes leaves such folders behind where it has mounted another volume.
+    fs.mkdirSync(join(target.root, 'data/config'));
+    await restore(target, archive);
+    target.put('data/config/file', '');
+    await assert.rejects(check(target, archive), /can't delete \/data\/config in/);
+    fs.chmodSync(join(target.root, 'data/config'), 0o1777);
+    await assert.rejects(check(target, archive), /can't delete \/data\/config\/file in/);
+    await assert.rejects(
+      check(target, await save(Object.assign(database(0), { root: target.root }))),
+      /owner 0:0/,
+    );
+    fs.chownSync(target.root, 0, 0);
+    fs.chmodSync(target.root, 0o755);
+    await assert.rejects(check(target, archive), /can't write to \/ in/);
+  });
+});

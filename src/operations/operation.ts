@@ -43,7 +43,12 @@ export type Operation = (
       readonly user?: number;
     }
   /** `folder` is the absolute path of the backup, and `image` that of the temporary pods. */
-  | { readonly type: 'backUp' | 'restore'; readonly set: NamedSet; readonly folder: string; readonly image: string }
+  | {
+      readonly type: 'backUp' | 'restore';
+      readonly set: NamedSet;
+      readonly folder: string;
+      readonly image: string;
+    }
   | { readonly type: 'grow'; readonly set: NamedSet; readonly template: string; readonly size: string }
   /** Gives the pod with this ordinal new, empty claims. */
   | {

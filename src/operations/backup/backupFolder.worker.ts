@@ -2,7 +2,16 @@ import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { isMap } from '../../base/json.ts';
-import { exactly, isNumber, isString, listOf, mapOf, objectWith, optional, type Shape } from '../../base/shapes.ts';
+import {
+  exactly,
+  isNumber,
+  isString,
+  listOf,
+  mapOf,
+  objectWith,
+  optional,
+  type Shape,
+} from '../../base/shapes.ts';
 import { decodeText } from '../../base/text.ts';
 import type { Backup, BackupOrigin, Passwords, SavedClaim, SavedServer } from '../../plans/model/backup.ts';
 import { invalidError } from '../../plans/model/errors.ts';
@@ -14,13 +23,19 @@ const PASSWORDS = 'passwords.json';
 
 const isBoolean = exactly(true, false);
 /** A claim's name becomes that of a file. */
-const isClaimName: Shape<string> = (value): value is string => isString(value) && /^[a-z\d][a-z\d.-]*$/.test(value);
+const isClaimName: Shape<string> = (value): value is string =>
+  isString(value) && /^[a-z\d][a-z\d.-]*$/.test(value);
 const isDate: Shape<string> = (value): value is string => isString(value) && !Number.isNaN(Date.parse(value));
 
 const isBackup = objectWith<Backup>({
   format: exactly(1),
   createdAt: isDate,
-  set: objectWith<BackupOrigin>({ context: isString, namespace: isString, name: isString, serviceName: isString }),
+  set: objectWith<BackupOrigin>({
+    context: isString,
+    namespace: isString,
+    name: isString,
+    serviceName: isString,
+  }),
   servers: listOf(
     objectWith<SavedServer>({
       container: isString,
@@ -56,14 +71,20 @@ export async function readBackup(folder: string): Promise<Backup> {
   const backup = await readJson(folder, DESCRIPTION, l10n.t('Select the folder that Back Up has created.'));
   if (isBackup(backup)) return backup;
   if (isMap(backup) && Number(backup['format']) > 1)
-    throw invalidError(l10n.t('This backup is from a later release of Kube Sets.'), l10n.t('Update Kube Sets.'));
+    throw invalidError(
+      l10n.t('This backup is from a later release of Kube Sets.'),
+      l10n.t('Update Kube Sets.'),
+    );
   throw damagedError(folder, DESCRIPTION);
 }
 
 /** @throws UserError (`invalid`) if one of the backup's passwords is missing */
 export async function readPasswords(folder: string, { passwords: names }: Backup): Promise<Passwords> {
   if (names.length === 0) return {};
-  const remedy = l10n.t('Put it back. To restore without it, empty the list "passwords" in {0}.', DESCRIPTION);
+  const remedy = l10n.t(
+    'Put it back. To restore without it, empty the list "passwords" in {0}.',
+    DESCRIPTION,
+  );
   const passwords = await readJson(folder, PASSWORDS, remedy);
   if (mapOf(isString)(passwords) && names.every((name) => Object.hasOwn(passwords, name))) return passwords;
   throw damagedError(folder, PASSWORDS);
@@ -104,7 +125,8 @@ export class NewBackup {
   async complete(backup: Omit<Backup, 'format' | 'passwords'>, passwords: Passwords): Promise<void> {
     const description: Backup = { format: 1, ...backup, passwords: Object.keys(passwords) };
     await this.#write(DESCRIPTION, `${JSON.stringify(description, undefined, 2)}\n`);
-    if (description.passwords.length > 0) await this.#write(PASSWORDS, `${JSON.stringify(passwords, undefined, 2)}\n`);
+    if (description.passwords.length > 0)
+      await this.#write(PASSWORDS, `${JSON.stringify(passwords, undefined, 2)}\n`);
     await rename(this.folder, this.#target);
   }
 

@@ -1,8 +1,17 @@
 import * as l10n from '@vscode/l10n';
+import type { UnwrittenPassword } from '../../plans/dialog/backupRiskTypes.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import type { Passwords } from '../../plans/model/backup.ts';
 import { invalidError } from '../../plans/model/errors.ts';
-import { controllerOf, hasType, isSet, type SetItem, type SimulatedObject, stepObject, types } from '../../plans/model/item.ts';
+import {
+  controllerOf,
+  hasType,
+  isSet,
+  type SetItem,
+  type SimulatedObject,
+  stepObject,
+  types,
+} from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { deniedText } from '../../plans/preflight/trySteps.worker.ts';
@@ -27,14 +36,20 @@ export function collectPasswords(
   const generated = findGeneratedSecret(set.raw)?.name;
   const values = serversOf(configuration, set).flatMap(({ name, image, start }) => {
     const facts = systemFacts(image);
-    const read = (variable: string) => ({ variable, value: readValue(variable, podSpecOf(set), name, configuration.find) });
+    const read = (variable: string) => ({
+      variable,
+      value: readValue(variable, podSpecOf(set), name, configuration.find),
+    });
     if (facts) return passwordVariables(facts).map(read);
     // Of a program that we don't know, each generated value may open the data.
-    const isGenerated = ({ source }: Value['keys'][number]) => source.kind === 'Secret' && source.name === generated;
+    const isGenerated = ({ source }: Value['keys'][number]) =>
+      source.kind === 'Secret' && source.name === generated;
     return [...start.env.keys()].map(read).filter(({ value }) => value?.keys.some(isGenerated));
   });
   const texts = values.flatMap(({ variable, value }) => (value ? { variable, text: knownText(value) } : []));
-  const passwords = Object.fromEntries(texts.flatMap(({ variable, text }) => (text ? [[variable, text]] : [])));
+  const passwords = Object.fromEntries(
+    texts.flatMap(({ variable, text }) => (text ? [[variable, text]] : [])),
+  );
   // Without reading a Secret, it is unknown whether `envFrom` takes a password from it.
   const mayBeImported = texts.length === 0 && values.length > 0 && configuration.unread.length > 0;
   if (mayBeImported || texts.some(({ text }) => text === undefined)) {
@@ -78,47 +93,82 @@ export async function planPasswords(
     }
   }
   for (const [secret, data] of writes)
-    risks.push({ code: 'password-restored', name: secret.name, ...(await findReaders(snapshot, set, secret, Object.keys(data))) });
-  return { secrets: [...writes].map(([secret, data]) => ({ object: stepObject(secret), patch: { data } })), risks };
+    risks.push({
+      code: 'password-restored',
+      name: secret.name,
+      ...(await findReaders(snapshot, set, secret, Object.keys(data))),
+    });
+  return {
+    secrets: [...writes].map(([secret, data]) => ({ object: stepObject(secret), patch: { data } })),
+    risks,
+  };
 }
 
 /** Returns the key to write, or why there is none. Returns undefined if the variable has this value. */
-function findTarget(snapshot: Snapshot, configuration: Configuration, set: SetItem, variable: string, text: string) {
+function findTarget(
+  snapshot: Snapshot,
+  configuration: Configuration,
+  set: SetItem,
+  variable: string,
+  text: string,
+):
+  | { readonly secret: SimulatedObject; readonly key: string }
+  | Omit<UnwrittenPassword, 'variable'>
+  | undefined {
   const { find, unread } = configuration;
-  const [value] = serversOf(configuration, set).flatMap(({ name }) => readValue(variable, podSpecOf(set), name, find) ?? []);
-  if (!value) return { reason: unread.length > 0 ? unreadReason(snapshot) : ('noVariable' as const) };
+  const [value] = serversOf(configuration, set).flatMap(
+    ({ name }) => readValue(variable, podSpecOf(set), name, find) ?? [],
+  );
+  if (!value) return { reason: unread.length > 0 ? unreadReason(snapshot) : 'noVariable' };
   if (knownText(value) === text) return undefined;
   const [first, second] = value.keys;
   const isWholeKey = first?.value === undefined || first.value.trimEnd() === value.text?.trimEnd();
-  if (first?.source.kind !== 'Secret' || second || !isWholeKey) return { reason: 'notInSecret' as const };
+  if (first?.source.kind !== 'Secret' || second || !isWholeKey) return { reason: 'notInSecret' };
   const { name, key } = first.source;
   if (unread.includes(name)) return { reason: unreadReason(snapshot) };
   const secret = find(first.source);
-  if (!secret) throw invalidError(l10n.t("Secret {0} doesn't exist.", name), l10n.t('Run Apply Manifest first, or create it.'));
+  if (!secret)
+    throw invalidError(
+      l10n.t("Secret {0} doesn't exist.", name),
+      l10n.t('Run Apply Manifest first, or create it.'),
+    );
   const owner = ownerText(secret.kind, secret.raw.metadata);
-  if (owner !== undefined) return { reason: 'managed' as const, secret: name, owner };
-  return secret.raw['immutable'] === true ? { reason: 'immutable' as const, secret: name } : { secret, key };
+  if (owner !== undefined) return { reason: 'managed', secret: name, owner };
+  return secret.raw['immutable'] === true ? { reason: 'immutable', secret: name } : { secret, key };
 }
 
 const OTHER_READERS = [types.Deployment, types.CronJob, types.Pod];
 
-async function findReaders(snapshot: Snapshot, set: SetItem, secret: SimulatedObject, keys: readonly string[]) {
+async function findReaders(
+  snapshot: Snapshot,
+  set: SetItem,
+  secret: SimulatedObject,
+  keys: readonly string[],
+) {
   const { namespace } = set;
   await snapshot.require(types.StatefulSet, namespace);
-  if (isUnchecked(snapshot, types.StatefulSet, namespace)) throw invalidError(deniedText('list statefulsets'));
+  if (isUnchecked(snapshot, types.StatefulSet, namespace))
+    throw invalidError(deniedText('list statefulsets'));
   const sets = snapshot.all.filter(isSet).filter((other) => other.uid !== set.uid && refersTo(other, secret));
   const readsKey = (other: SetItem): boolean =>
     findPodReferences(podSpecOf(other)).some(
-      ({ kind, name, key }) => kind === 'Secret' && name === secret.name && (key === undefined || keys.includes(key)),
+      ({ kind, name, key }) =>
+        kind === 'Secret' && name === secret.name && (key === undefined || keys.includes(key)),
     );
   const database = sets.find((other) => hasType(other, types.StatefulSet) && readsKey(other));
   if (database)
     throw invalidError(
-      l10n.t("StatefulSet {0} also reads Secret {1}, so the backup's password could lock it out.", database.name, secret.name),
+      l10n.t(
+        "StatefulSet {0} also reads Secret {1}, so the backup's password could lock it out.",
+        database.name,
+        secret.name,
+      ),
       l10n.t('Give {0} a Secret of its own first.', set.name),
     );
   const lists = await Promise.all(OTHER_READERS.map((type) => snapshot.listIfAllowed(type, namespace)));
-  const others = lists.flatMap((list) => list ?? []).filter((item) => !controllerOf(item) && refersTo(item, secret));
+  const others = lists
+    .flatMap((list) => list ?? [])
+    .filter((item) => !controllerOf(item) && refersTo(item, secret));
   const readers = [...sets.filter(readsKey), ...others].map(({ kind, name }) => `${kind} ${name}`);
   return { readers, areAllKnown: !lists.includes(undefined) };
 }

@@ -41,7 +41,11 @@ export async function planBackUp(snapshot: Snapshot, operation: OperationOf<'bac
         passwords,
       },
     ],
-    risks: [{ code: 'stopped-meanwhile', set: name, replicas, isRunning: raw.spec?.replicas !== 0 }, ...risks, ...passwordRisks],
+    risks: [
+      { code: 'stopped-meanwhile', set: name, replicas, isRunning: raw.spec?.replicas !== 0 },
+      ...risks,
+      ...passwordRisks,
+    ],
     omittedRisks: RISKS_OF_ANY_STOP,
   };
 }

@@ -69,7 +69,9 @@ export async function planRestore(snapshot: Snapshot, operation: OperationOf<'re
       ...risks,
       ...compareServers(configuration, set, backup.servers),
       ...passwordRisks,
-      ...(lacksPassword && keepsPassword(backup) ? [{ code: 'backup-password', contents: 'absent' } as const] : []),
+      ...(lacksPassword && keepsPassword(backup)
+        ? [{ code: 'backup-password', contents: 'absent' } as const]
+        : []),
     ],
     omittedRisks: [...RISKS_OF_ANY_STOP, ...RISKS_TO_PRESENT_DATA],
   };
@@ -91,11 +93,14 @@ function assertStandsAlone({ all }: Snapshot, set: SetItem): void {
 }
 
 function assertSameHosts({ set: origin, servers }: Backup, { name, namespace, raw }: SetItem): void {
-  const isSame = origin.name === name && origin.namespace === namespace && origin.serviceName === (raw.spec?.serviceName ?? '');
+  const isSame =
+    origin.name === name &&
+    origin.namespace === namespace &&
+    origin.serviceName === (raw.spec?.serviceName ?? '');
   if (isSame || !servers.some(({ storesHostNames }) => storesHostNames)) return;
   throw invalidError(
     l10n.t(
-      "The backup has the host names of its members, so it only works for StatefulSet {0} in namespace {1}, with serviceName \"{2}\".",
+      'The backup has the host names of its members, so it only works for StatefulSet {0} in namespace {1}, with serviceName "{2}".',
       origin.name,
       origin.namespace,
       origin.serviceName,
@@ -119,7 +124,10 @@ function matchClaims(backup: Backup, set: SetItem, claims: readonly SetClaim[]) 
     if (own) return { claim, saved: own };
     throw invalidError(
       l10n.t('The backup has no data for claim {0}, which would keep its present data.', claim.item.name),
-      l10n.t('Scale {0} down, and delete the claims that the backup lacks. Or restore into a new StatefulSet.', set.name),
+      l10n.t(
+        'Scale {0} down, and delete the claims that the backup lacks. Or restore into a new StatefulSet.',
+        set.name,
+      ),
     );
   });
 }
@@ -139,21 +147,40 @@ async function planClaim(
   const [owner] = owners;
   if (owner && user && user !== saved.user && !owners.some(({ uid }) => uid === user))
     throw invalidError(
-      l10n.t("The backup's files belong to user {0}, but the pods of {1} run as user {2}.", String(owner.uid), set.name, String(user)),
+      l10n.t(
+        "The backup's files belong to user {0}, but the pods of {1} run as user {2}.",
+        String(owner.uid),
+        set.name,
+        String(user),
+      ),
       l10n.t('Set runAsUser to {0} first.', String(owner.uid)),
     );
   const keptFolders = subPathFolders(set, claim.template);
   const suits = (candidate: number): boolean =>
-    owners.every(({ uid }) => uid === candidate) && rootFolders.every((path) => path === '' || keptFolders.includes(path));
+    owners.every(({ uid }) => uid === candidate) &&
+    rootFolders.every((path) => path === '' || keptFolders.includes(path));
   const groups = [...new Set(owners.map(({ gid }) => gid))];
-  return { ...(await planPod(snapshot, set, claim, { image, writes: true, suits, groups })), saved, keptFolders };
+  return {
+    ...(await planPod(snapshot, set, claim, { image, writes: true, suits, groups })),
+    saved,
+    keptFolders,
+  };
 }
 
 /** If the original volume held more than its claim's size, this one may, too. The pod measures it later. */
-function assertFits({ item, capacityBytes }: SetClaim, saved: SavedClaim, { neededBytes }: ArchiveContents): void {
+function assertFits(
+  { item, capacityBytes }: SetClaim,
+  saved: SavedClaim,
+  { neededBytes }: ArchiveContents,
+): void {
   if (neededBytes <= capacityBytes || saved.usedBytes > saved.capacityBytes) return;
   throw invalidError(
-    l10n.t('The files need {0}, but claim {1} has only {2}.', sizeText(neededBytes), item.name, sizeText(capacityBytes)),
+    l10n.t(
+      'The files need {0}, but claim {1} has only {2}.',
+      sizeText(neededBytes),
+      item.name,
+      sizeText(capacityBytes),
+    ),
     l10n.t('Run Grow Volumes first.'),
   );
 }

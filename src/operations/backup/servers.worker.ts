@@ -54,7 +54,11 @@ export async function readConfiguration(snapshot: Snapshot, set: SetItem): Promi
 }
 
 /** Returns the containers that may keep data in a set's claims. */
-export function serversOf({ model }: Configuration, set: SetItem, spec = podSpecOf(set)): readonly ContainerStorage[] {
+export function serversOf(
+  { model }: Configuration,
+  set: SetItem,
+  spec = podSpecOf(set),
+): readonly ContainerStorage[] {
   const pod = { name: `${set.name}-0`, namespace: set.namespace };
   return currentStorage(model, pod, spec, claimTemplatesOf(set)).filter(
     ({ isServer, mounts }) => isServer && mounts.some(({ storage }) => storage === 'claim'),
@@ -64,7 +68,9 @@ export function serversOf({ model }: Configuration, set: SetItem, spec = podSpec
 export function describeServers(configuration: Configuration, set: SetItem): readonly SavedServer[] {
   const { model } = configuration;
   const rollout = new Rollout(model, model.activate(set) ?? set, set);
-  const writers = findHandovers(model, set, set, rollout).map(({ writer }): PodSpec => (typeof writer === 'string' ? podSpecOf(set) : writer));
+  const writers = findHandovers(model, set, set, rollout).map(({ writer }): PodSpec =>
+    typeof writer === 'string' ? podSpecOf(set) : writer,
+  );
   const servers = [...new Set(writers)].flatMap((spec) =>
     serversOf(configuration, set, spec).map((container): SavedServer => {
       const facts = systemFacts(container.image);
@@ -92,12 +98,18 @@ function dataDirectoryOf({ data }: ContainerStorage): string | undefined {
 }
 
 /** Returns why the servers of a set may not read the data of a backup. */
-export function compareServers(configuration: Configuration, set: SetItem, saved: readonly SavedServer[]): readonly Risk[] {
+export function compareServers(
+  configuration: Configuration,
+  set: SetItem,
+  saved: readonly SavedServer[],
+): readonly Risk[] {
   const readers = serversOf(configuration, set);
   return saved.flatMap((writer): readonly Risk[] => {
     const facts = systemFacts(writer.image);
-    const reader = readers.find(({ name }) => name === writer.container) ?? readers.find(({ data }) => data) ?? readers[0];
-    const asRisks = (...differences: readonly Difference[]) => differences.map((one) => riskOf(one, set, false));
+    const reader =
+      readers.find(({ name }) => name === writer.container) ?? readers.find(({ data }) => data) ?? readers[0];
+    const asRisks = (...differences: readonly Difference[]) =>
+      differences.map((one) => riskOf(one, set, false));
     if (!reader) return [];
     if (!facts) {
       const isAlone = !saved.some(({ image }) => systemFacts(image));
@@ -105,11 +117,23 @@ export function compareServers(configuration: Configuration, set: SetItem, saved
     }
     const env = new Map(writer.isBitnami ? [['BITNAMI_DEBUG', '']] : []);
     const [change] = compareImages({ image: writer.image, env }, reader.start);
-    if (change) return asRisks({ type: 'image', facts, change, images: { writer: writer.image, reader: reader.image } });
+    if (change)
+      return asRisks({
+        type: 'image',
+        facts,
+        change,
+        images: { writer: writer.image, reader: reader.image },
+      });
     const [from, to] = [writer.dataDirectory, dataDirectoryOf(reader)];
-    if (from !== undefined && to !== undefined && from !== to) return [{ code: 'other-directory', title: facts.title, from, to }];
+    if (from !== undefined && to !== undefined && from !== to)
+      return [{ code: 'other-directory', title: facts.title, from, to }];
     const side = { spec: podSpecOf(set), container: reader };
     // The advice for turning a setting on is about running servers.
-    return asRisks(...compareWithValues(facts, writer.settings, side, configuration.find).map((one) => ({ ...one, isTurnedOn: false })));
+    return asRisks(
+      ...compareWithValues(facts, writer.settings, side, configuration.find).map((one) => ({
+        ...one,
+        isTurnedOn: false,
+      })),
+    );
   });
 }

@@ -7,7 +7,14 @@ import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import { deniedText } from '../../plans/preflight/trySteps.worker.ts';
 import type { ClaimPosition } from '../../plans/model/backup.ts';
 import { invalidError } from '../../plans/model/errors.ts';
-import { hasType, isClaim, isOwnedBy, type SetItem, type SimulatedObject, types } from '../../plans/model/item.ts';
+import {
+  hasType,
+  isClaim,
+  isOwnedBy,
+  type SetItem,
+  type SimulatedObject,
+  types,
+} from '../../plans/model/item.ts';
 import { isUnchecked, Model } from '../../plans/model/model.ts';
 import type { NamedSet } from '../../plans/model/refs.ts';
 import { claimTemplatesOf, deletesClaims, isTemplateClaim } from '../../plans/model/sets.ts';
@@ -68,7 +75,10 @@ export async function readStoppableSet(snapshot: Snapshot, wanted: NamedSet): Pr
     if (isUnchecked(snapshot, type, namespace)) throw invalidError(deniedText(`list ${type.resource}`));
   }
   const maps = findNames('ConfigMap', podSpecOf(set));
-  const [starters] = await Promise.all([findStarters(snapshot, set), ...maps.map((map) => snapshot.loadConfigMap(namespace, map))]);
+  const [starters] = await Promise.all([
+    findStarters(snapshot, set),
+    ...maps.map((map) => snapshot.loadConfigMap(namespace, map)),
+  ]);
   const model = new Model(snapshot);
   assertDataInClaims(model, set);
   const replicas = readStoppingOperation(raw)?.restart ?? raw.spec?.replicas ?? 1;
@@ -93,7 +103,10 @@ async function findStarters(snapshot: Snapshot, set: SetItem): Promise<readonly 
     const target = (item.raw as Json<V1HorizontalPodAutoscaler>).spec?.scaleTargetRef;
     return target?.kind === set.kind && target.name === set.name;
   });
-  return [...(manager && mayDeploy ? [managerText(manager)] : []), ...autoscalers.map(({ kind, name }) => `${kind} ${name}`)];
+  return [
+    ...(manager && mayDeploy ? [managerText(manager)] : []),
+    ...autoscalers.map(({ kind, name }) => `${kind} ${name}`),
+  ];
 }
 
 function assertDataInClaims(model: Model, set: SetItem): void {
@@ -104,7 +117,12 @@ function assertDataInClaims(model: Model, set: SetItem): void {
     .find(({ mount }) => mount?.storage !== 'claim' || !isTemplateClaim(mount.source ?? '', set));
   if (!outside) return;
   throw invalidError(
-    l10n.t("{0} keeps data in {1}, which isn't on a claim of the templates of {2}.", outside.facts.title, outside.path, set.name),
+    l10n.t(
+      "{0} keeps data in {1}, which isn't on a claim of the templates of {2}.",
+      outside.facts.title,
+      outside.path,
+      set.name,
+    ),
     l10n.t("Use the system's own tools through a port forward."),
   );
 }
@@ -130,7 +148,10 @@ function findClaims({ all }: Snapshot, set: SetItem, replicas: number): readonly
     if (missing !== undefined)
       throw invalidError(
         l10n.t("Claim {0} doesn't exist.", missing),
-        l10n.t('Start pod {0} once, so that it gets a new claim. If it waits for a failing pod, use Replace Volume on that one.', `${set.name}-${ordinal}`),
+        l10n.t(
+          'Start pod {0} once, so that it gets a new claim. If it waits for a failing pod, use Replace Volume on that one.',
+          `${set.name}-${ordinal}`,
+        ),
       );
   }
   return claims;
@@ -141,7 +162,10 @@ function assertUsable(model: Model, set: SetItem, claim: SimulatedObject): void 
   const { name } = claim;
   if (claim.isTerminating) throw invalidError(l10n.t('Claim {0} is being deleted.', name));
   if (spec?.volumeMode === 'Block')
-    throw invalidError(l10n.t('{0} is a block device, so it has no files.', name), l10n.t('Use a volume snapshot.'));
+    throw invalidError(
+      l10n.t('{0} is a block device, so it has no files.', name),
+      l10n.t('Use a volume snapshot.'),
+    );
   if (status?.phase === 'Lost')
     throw invalidError(l10n.t('Claim {0} has lost its volume.', name), l10n.t('Run Replace Volume first.'));
   if (status?.phase !== 'Bound')
@@ -150,5 +174,9 @@ function assertUsable(model: Model, set: SetItem, claim: SimulatedObject): void 
       l10n.t('Start its pod once. If that pod is Pending, its row shows why.'),
     );
   const other = model.usersOf(claim).find((pod) => !pod.hasEnded && !isOwnedBy(pod, set));
-  if (other) throw invalidError(l10n.t('Pod {0} also uses claim {1}.', other.name, name), l10n.t('Stop that pod first.'));
+  if (other)
+    throw invalidError(
+      l10n.t('Pod {0} also uses claim {1}.', other.name, name),
+      l10n.t('Stop that pod first.'),
+    );
 }

@@ -40,18 +40,31 @@ export async function planPod(
   const spec = podSpecOf(set);
   const resources = await resourcesIn(snapshot, namespace);
   const origin = { spec, volume: template };
-  const options = { claim: item.name, image, origin, tolerations: spec.tolerations, resources, groups, readOnly: !writes };
-  const ofImages = (spec.containers ?? []).map(({ image = '' }) => imageFacts(image)?.uid ?? imageUser(image, []));
+  const options = {
+    claim: item.name,
+    image,
+    origin,
+    tolerations: spec.tolerations,
+    resources,
+    groups,
+    readOnly: !writes,
+  };
+  const ofImages = (spec.containers ?? []).map(
+    ({ image = '' }) => imageFacts(image)?.uid ?? imageUser(image, []),
+  );
   const own = userOf(set, claim);
   const candidates = own === undefined ? [0, ...ofImages] : [own, 0];
   let rejection = '';
-  for (const user of new Set(candidates.filter((one): one is number => one === 0 || (one !== undefined && suits(one))))) {
+  for (const user of new Set(
+    candidates.filter((one): one is number => one === 0 || (one !== undefined && suits(one))),
+  )) {
     const pod = helperPod({ ...options, user });
     const admitted = await admit(snapshot, namespace, `${HELPER_PREFIX}check`, pod);
     const planned = { object: stepObject(item), template, ordinal, pod };
     if (admitted instanceof ApiError) {
       // Quotas come last in admission, and the set's own pods will make room.
-      if (admitted.message.includes('exceeded quota') && snapshot.podsOf(set).length > 0) return { ...planned, hasRoom: false };
+      if (admitted.message.includes('exceeded quota') && snapshot.podsOf(set).length > 0)
+        return { ...planned, hasRoom: false };
       rejection ||= sentence(admitted.message);
     } else if (writes && admitted.spec?.securityContext?.fsGroup !== undefined) {
       throw invalidError(
@@ -63,7 +76,11 @@ export async function planPod(
   const needsRoot = own !== undefined && own !== 0 && !suits(own);
   throw invalidError(
     needsRoot
-      ? l10n.t('Only root can give the files of {0} their owners, and that temporary pod was rejected: {1}', item.name, rejection)
+      ? l10n.t(
+          'Only root can give the files of {0} their owners, and that temporary pod was rejected: {1}',
+          item.name,
+          rejection,
+        )
       : l10n.t('Temporary pod rejected: {0}', rejection),
     l10n.t('Ask your cluster administrator to allow that pod, or set runAsUser to the owner of the files.'),
   );

@@ -20,7 +20,7 @@ interface Replacement extends Objects {
 /** Why a Secret isn't read: the user's role, or the setting `readSecrets`. */
 type Unread = 'forbidden' | 'setting';
 
-interface UnwrittenPassword {
+export interface UnwrittenPassword {
   readonly variable: string;
   readonly reason: Unread | 'noVariable' | 'notInSecret' | 'managed' | 'immutable';
   readonly secret?: string;
@@ -38,7 +38,11 @@ export const backupRiskTypes = {
       if (replicas === 0) return l10n.t('{0} is stopped, and stays so.', set);
       return isRunning
         ? l10n.t('{0} is stopped meanwhile.', set)
-        : l10n.t('{0} is still stopped from an earlier run, and gets its earlier count afterward: {1}.', set, replicas);
+        : l10n.t(
+            '{0} is still stopped from an earlier run, and gets its earlier count afterward: {1}.',
+            set,
+            replicas,
+          );
     },
   }),
   'must-be-suspended': defineRisk<{ set: string; starters: Names }>({
@@ -58,9 +62,12 @@ export const backupRiskTypes = {
     level: 'availability',
     losesData: false,
     message({ contents }) {
-      if (contents === 'saved') return l10n.t('The backup has the password, unencrypted. Only you can read its folder.');
-      if (contents === 'none') return l10n.t("The backup has no password, because Kube Sets knows of none in this data.");
-      if (contents === 'absent') return l10n.t('The backup has no password. The data keeps the one that it had then.');
+      if (contents === 'saved')
+        return l10n.t('The backup has the password, unencrypted. Only you can read its folder.');
+      if (contents === 'none')
+        return l10n.t('The backup has no password, because Kube Sets knows of none in this data.');
+      if (contents === 'absent')
+        return l10n.t('The backup has no password. The data keeps the one that it had then.');
       const reason = contents === 'missing' ? l10n.t('Its Secret or key is missing.') : unreadText(contents);
       return sentences(l10n.t('The backup lacks the password, so keep a copy of it.'), reason);
     },
@@ -89,7 +96,12 @@ export const backupRiskTypes = {
     level: 'data',
     losesData: true,
     message: ({ title, from, to }) =>
-      l10n.t("{0} won't find the restored data: the backup has it in {1}, but this server uses {2}.", title, from, to),
+      l10n.t(
+        "{0} won't find the restored data: the backup has it in {1}, but this server uses {2}.",
+        title,
+        from,
+        to,
+      ),
   }),
   'password-restored': defineRisk<{ name: string; readers: Names; areAllKnown: boolean }>({
     meaning: "_Restore_ gives a Secret the backup's password",
@@ -115,7 +127,9 @@ export const backupRiskTypes = {
 };
 
 function unreadText(reason: Unread): string {
-  return reason === 'setting' ? l10n.t('kubesets.readSecrets is off.') : l10n.t("You aren't allowed to read its Secret.");
+  return reason === 'setting'
+    ? l10n.t('kubesets.readSecrets is off.')
+    : l10n.t("You aren't allowed to read its Secret.");
 }
 
 function unwrittenText({ reason, secret = '', owner = '' }: UnwrittenPassword): string {

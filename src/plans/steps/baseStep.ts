@@ -15,4 +15,3 @@ export interface BaseStep {
   /** What the server has changed beyond the step in its dry run, as a merge patch. */
   readonly mutation?: object;
 }
-

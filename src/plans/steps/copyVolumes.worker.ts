@@ -17,7 +17,7 @@ const common = {
   // Nothing in kubectl stops a set around a copy.
   kubectl: () => undefined,
   // The plan refuses a set whose scaling deletes claims.
-  canDeleteData: () => false,
+  canDeleteData: () => false as const,
   run: (step: BackUpStep | RestoreStep, runner: StepRunner, report: (message: string) => void) =>
     runner.copyVolumes(step, report),
   simulate({ object, replicas }: CopyStep, simulation: Simulation): void {
@@ -42,7 +42,8 @@ export const backUpHandler: StepHandler<BackUpStep> = {
 export const restoreHandler: StepHandler<RestoreStep> = {
   ...common,
   type: 'restore',
-  text: ({ object, folder }) => l10n.t('Stop {0}, and replace its data with {1}', objectLabel(object), folder),
+  text: ({ object, folder }) =>
+    l10n.t('Stop {0}, and replace its data with {1}', objectLabel(object), folder),
   permissions: (step) => [
     ...copyPermissions(step),
     ...[...step.claims, ...step.secrets].map(({ object }) => permissionOn(object, 'patch')),
@@ -63,7 +64,10 @@ export const restoreHandler: StepHandler<RestoreStep> = {
 
 function copyPermissions({ object }: CopyStep): readonly Permission[] {
   const { namespace } = object;
-  const [job, pod] = [types.Job, types.Pod].map((type) => ({ ...type, namespace, name: '' })) as [StepObject, StepObject];
+  const [job, pod] = [types.Job, types.Pod].map((type) => ({ ...type, namespace, name: '' })) as [
+    StepObject,
+    StepObject,
+  ];
   return [
     permissionOn(object, 'patch'),
     permissionOn(object, 'patch', 'scale'),

@@ -20,6 +20,8 @@ export type RemedyCommand =
   | 'showPreviousLog'
   | 'rollBack'
   | 'unblockRollout'
+  | 'backUpSet'
+  | 'restoreSet'
   | 'growVolumes'
   | 'browseFiles'
   | 'deletePod'

@@ -20,7 +20,13 @@ export const etcd: SystemDefinition = {
     isStateless: ({ commandLine }) => /\betcd (?:grpc-proxy|gateway)\b/.test(commandLine),
   },
   bitnami: { dataDirectory: '/bitnami/etcd/data' },
-  members: { findPeers: true, order: 'all-at-once', areHealthyTogether: true, isVoter: () => true, storeHostNames: () => true },
+  members: {
+    findPeers: true,
+    order: 'all-at-once',
+    areHealthyTogether: true,
+    isVoter: () => true,
+    storeHostNames: () => true,
+  },
   // `etcd --help`
   address: {
     settings: ['--listen-client-urls', '-listen-client-urls', 'ETCD_LISTEN_CLIENT_URLS'],

@@ -33,6 +33,7 @@ export async function runSteps(
     watches: fakeWatches,
     report: () => undefined,
     findUnready: () => assert.fail('needs a worker'),
+    copyVolumes: () => assert.fail('needs a worker'),
     replacePod: () => assert.fail('needs a worker'),
     ...more,
   };

@@ -11,7 +11,7 @@ import {
   TAR_BLOCK,
   verifyArchive,
 } from '../../../operations/backup/archiveContents.worker.ts';
-import { sizeText } from '../fileText.ts';
+import { sizeText } from '../../../base/sizeText.ts';
 import { collect, contains, withLength } from '../remoteFiles.worker.ts';
 import { type Access, MAX_SILENCE, runScript, type ScriptOptions } from '../runScript.worker.ts';
 import { counted, type OnProgress, withLocalErrors } from '../transfers.worker.ts';

@@ -23,12 +23,18 @@ const FIRST_ESTIMATE = 2_000;
 export { readBackup };
 
 /** Checks all archives. A plan then has their contents at once. @throws UserError if one is damaged */
-export async function checkBackup(folder: string, signal: AbortSignal, onProgress: OnProgress): Promise<void> {
+export async function checkBackup(
+  folder: string,
+  signal: AbortSignal,
+  onProgress: OnProgress,
+): Promise<void> {
   const { claims } = await readBackup(folder);
   const total = claims.reduce((sum, { archiveBytes }) => sum + archiveBytes, 0);
   let checked = 0;
   for (const { name, sha256, archiveBytes } of claims) {
-    await inspectArchive(archivePath(folder, name), sha256, signal, (done) => onProgress(checked + done, total));
+    await inspectArchive(archivePath(folder, name), sha256, signal, (done) =>
+      onProgress(checked + done, total),
+    );
     checked += archiveBytes;
   }
 }
@@ -47,7 +53,9 @@ export async function backUp(run: Run, session: Session, step: BackUpStep): Prom
         for (const claim of step.claims) claims.push(await saveClaim(run, claim, backup.folder));
         // Otherwise, the claims could be from different moments.
         await set.assertStopped(run.signal);
-        await withLocalErrors(() => backup.complete({ createdAt, ...step.description, claims, killedPods }, step.passwords));
+        await withLocalErrors(() =>
+          backup.complete({ createdAt, ...step.description, claims, killedPods }, step.passwords),
+        );
       } finally {
         await set.start();
       }
@@ -58,7 +66,13 @@ export async function backUp(run: Run, session: Session, step: BackUpStep): Prom
 }
 
 async function saveClaim(run: Run, claim: BackUpStep['claims'][number], folder: string): Promise<SavedClaim> {
-  const { object: { name }, template, ordinal, capacityBytes, user } = claim;
+  const {
+    object: { name },
+    template,
+    ordinal,
+    capacityBytes,
+    user,
+  } = claim;
   const { sha256, bytes, usedBytes } = await withVolume(run, claim, (access) =>
     withLocalErrors(() => saveVolume(access, archivePath(folder, name), progressOf(run, name))),
   );
@@ -88,7 +102,11 @@ export async function restore(run: Run, session: Session, step: RestoreStep): Pr
 /** Checks all volumes, marks all claims, and only then deletes the first file. */
 async function replaceData(run: Run, set: StoppedSet, step: RestoreStep): Promise<void> {
   type Claim = RestoreStep['claims'][number];
-  const archiveOf = ({ saved }: Claim) => ({ file: archivePath(step.folder, saved.name), sha256: saved.sha256, bytes: saved.archiveBytes });
+  const archiveOf = ({ saved }: Claim) => ({
+    file: archivePath(step.folder, saved.name),
+    sha256: saved.sha256,
+    bytes: saved.archiveBytes,
+  });
   const check = async (claim: Claim, access: Access): Promise<void> => {
     const { file, sha256 } = archiveOf(claim);
     await assertRestorable(access, await inspectArchive(file, sha256, run.signal), claim.keptFolders);
@@ -116,12 +134,17 @@ async function setMarks({ client }: Run, { claims }: RestoreStep, value: string 
 /** Also finds the marks of an earlier run. A claim that can't be read counts as marked. */
 async function mayBeMarked({ client }: Run, { claims }: RestoreStep): Promise<boolean> {
   const results = await Promise.allSettled(claims.map(({ object }) => readSame(client, object, undefined)));
-  return results.some((result) => result.status === 'rejected' || RESTORE_MARK in (result.value.metadata?.annotations ?? {}));
+  return results.some(
+    (result) => result.status === 'rejected' || RESTORE_MARK in (result.value.metadata?.annotations ?? {}),
+  );
 }
 
 function unfinishedError({ object }: RestoreStep, error: unknown): unknown {
   if (!(error instanceof UserError) || hasCode(error, 'cancelled')) return error;
-  const remedy = l10n.t("{0} isn't started, because its data may be incomplete. Run Restore again.", object.name);
+  const remedy = l10n.t(
+    "{0} isn't started, because its data may be incomplete. Run Restore again.",
+    object.name,
+  );
   return new UserError({ code: error.code, message: error.message, remedy }, { cause: error });
 }
 

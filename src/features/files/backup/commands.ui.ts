@@ -2,7 +2,12 @@ import * as vscode from 'vscode';
 import { sizeText } from '../../../base/sizeText.ts';
 import { notify } from '../../../host/notify.ts';
 import { selectedSet } from '../../../host/pickers.ts';
-import { assertPossible, type ConfirmDeps, confirmPlan, type Question } from '../../../operations/confirm.ui.ts';
+import {
+  assertPossible,
+  type ConfirmDeps,
+  confirmPlan,
+  type Question,
+} from '../../../operations/confirm.ui.ts';
 import { hasRisk } from '../../../plans/dialog/planText.ts';
 import { sentences } from '../../../plans/dialog/riskType.ts';
 import { namesText } from '../../../plans/model/changeText.ts';
@@ -21,7 +26,8 @@ let lastPlace: vscode.Uri | undefined;
 export async function backUpSet(deps: Deps, arg?: unknown): Promise<void> {
   const { worker, settings } = deps;
   const set = await selectedSet(worker, arg, vscode.l10n.t('Back Up'), 'StatefulSet');
-  const operationFor = (folder: string) => ({ type: 'backUp', set, folder, image: settings.cluster.debugImage }) as const;
+  const operationFor = (folder: string) =>
+    ({ type: 'backUp', set, folder, image: settings.cluster.debugImage }) as const;
   await assertPossible(deps, set, [operationFor('')]);
   const place = await pickFolder(deps, vscode.l10n.t('Back Up Here'));
   lastPlace = place;
@@ -78,6 +84,11 @@ function actionFor(action: string): Question['action'] {
 /** Starts outside the workspace, whose files get committed and shared. */
 async function pickFolder({ homeFolder }: Deps, openLabel: string): Promise<vscode.Uri> {
   const defaultUri = lastPlace ?? homeFolder;
-  const [folder] = await chooseLocal({ openLabel, defaultUri, canSelectFiles: false, canSelectFolders: true });
+  const [folder] = await chooseLocal({
+    openLabel,
+    defaultUri,
+    canSelectFiles: false,
+    canSelectFolders: true,
+  });
   return folder;
 }

@@ -42,14 +42,20 @@ export class StoppedSet {
    * Scales the set to 0, and waits until all its pods are gone. Returns those that were killed. The note comes
    * first, so that no interruption can lose the count.
    */
-  async stop(operation: 'backup' | 'restore', signal: AbortSignal, report: (message: string) => void): Promise<readonly string[]> {
+  async stop(
+    operation: 'backup' | 'restore',
+    signal: AbortSignal,
+    report: (message: string) => void,
+  ): Promise<readonly string[]> {
     const { object, replicas: restart } = this.#step;
     const noteFor = (live: AnySet) => {
       const { uid, generation = 0 } = live.metadata ?? {};
       const isRunning = live.spec?.replicas !== 0;
       this.#generation = generation + Number(isRunning);
       const count = isRunning ? { replicas: restart } : readNote(live);
-      return withNote(formatNote({ ...count, generation: this.#generation, uid, operation, restart, run: this.#run }));
+      return withNote(
+        formatNote({ ...count, generation: this.#generation, uid, operation, restart, run: this.#run }),
+      );
     };
     // A cancelled write may still arrive, so these don't get the signal.
     const noted: AnySet | undefined = await patchSame(this.#client, object, noteFor, { readsAll: true });
@@ -105,7 +111,8 @@ export class StoppedSet {
 
   async #tryToStart(): Promise<void> {
     const { replicas } = this.#step;
-    const isOwn = ({ metadata }: AnySet): boolean => metadata?.annotations?.[STOP_NOTE]?.includes(`run=${this.#run}`) === true;
+    const isOwn = ({ metadata }: AnySet): boolean =>
+      metadata?.annotations?.[STOP_NOTE]?.includes(`run=${this.#run}`) === true;
     const live: AnySet = await readSame(this.#client, this.#object, undefined);
     if (!isOwn(live)) return;
     if (live.spec?.replicas === 0 && replicas > 0)
@@ -122,7 +129,11 @@ export class StoppedSet {
   #stillStopped(error: UserError): UserError {
     const { name } = this.#object;
     const message = l10n.t("Couldn't start {0} again: {1}", name, error.message);
-    return new UserError({ code: error.code, message, remedy: l10n.t('Scale it to {0}.', this.#step.replicas) });
+    return new UserError({
+      code: error.code,
+      message,
+      remedy: l10n.t('Scale it to {0}.', this.#step.replicas),
+    });
   }
 
   async #scale(object: StepObject, replicas: number): Promise<void> {
@@ -142,7 +153,10 @@ export class StoppedSet {
     return objects.filter(({ metadata }) => metadata?.ownerReferences?.some((owner) => owner.uid === uid));
   }
 
-  async #delete({ metadata: { namespace, name = '', uid } = {} }: Json<V1Pod>, signal: AbortSignal): Promise<void> {
+  async #delete(
+    { metadata: { namespace, name = '', uid } = {} }: Json<V1Pod>,
+    signal: AbortSignal,
+  ): Promise<void> {
     await deletePod(this.#client, { object: { namespace, name, uid } }, signal, blocksScaleDown);
   }
 }
@@ -153,7 +167,9 @@ function withNote(note: string | null): { readonly metadata: object } {
 
 /** With OrderedReady, the controller removes a pod that isn't ready only if all before it are. */
 function blocksScaleDown({ metadata, status }: Json<V1Pod>): boolean {
-  const isReady = status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True');
+  const isReady = status?.conditions?.some(
+    (condition) => condition.type === 'Ready' && condition.status === 'True',
+  );
   return !isReady && !metadata?.deletionTimestamp;
 }
 

@@ -61,7 +61,11 @@ export async function preparePods(run: Run, { claims, object, canTryPod }: CopyS
 }
 
 /** Starts the pod without its claim, and looks for the tools. */
-async function tryPod(run: Run, namespace: string, { metadata, spec }: Json<V1PodTemplateSpec>): Promise<void> {
+async function tryPod(
+  run: Run,
+  namespace: string,
+  { metadata, spec }: Json<V1PodTemplateSpec>,
+): Promise<void> {
   const { client, signal, report } = run;
   report(l10n.t('Trying the temporary pod'));
   const volumes = spec?.volumes?.map(({ name }) => ({ name, emptyDir: {} }));
@@ -69,13 +73,18 @@ async function tryPod(run: Run, namespace: string, { metadata, spec }: Json<V1Po
   const failure = (reason: string) =>
     invalidError(
       l10n.t("The temporary pod doesn't work, so nothing was changed: {0}", maskCredentials(reason)),
-      l10n.t('Check that the cluster can pull the image in kubesets.debugImage, and that it has the tools of BusyBox.'),
+      l10n.t(
+        'Check that the cluster can pull the image in kubesets.debugImage, and that it has the tools of BusyBox.',
+      ),
     );
   try {
     const { core } = await typedClients(client, { signal });
     const findSettledPod = async (): Promise<V1Pod | undefined> => {
       const [pod] = (await core.listNamespacedPod({ namespace, labelSelector: `job-name=${job}` })).items;
-      return pod && (pod.status?.phase === 'Running' || startFailure(pod) !== undefined || isUnschedulable(pod)) ? pod : undefined;
+      return pod &&
+        (pod.status?.phase === 'Running' || startFailure(pod) !== undefined || isUnschedulable(pod))
+        ? pod
+        : undefined;
     };
     const pod = await poll(findSettledPod, { clock: client.clock, interval: 300, timeout: TRIAL_MS, signal });
     if (!pod) throw failure(l10n.t("It didn't start within {0} seconds.", TRIAL_MS / 1000));
@@ -83,12 +92,23 @@ async function tryPod(run: Run, namespace: string, { metadata, spec }: Json<V1Po
     if (isUnschedulable(pod)) return;
     const reason = startFailure(pod);
     if (reason !== undefined) throw failure(reason);
-    const target = { pod: { namespace, name: pod.metadata?.name ?? '' }, container: spec?.containers?.[0]?.name ?? '' };
-    const { status, output, errors } = await runProgram(client, target, ['/bin/sh', '-c', ARCHIVE_PROBE], signal);
+    const target = {
+      pod: { namespace, name: pod.metadata?.name ?? '' },
+      container: spec?.containers?.[0]?.name ?? '',
+    };
+    const { status, output, errors } = await runProgram(
+      client,
+      target,
+      ['/bin/sh', '-c', ARCHIVE_PROBE],
+      signal,
+    );
     if (status?.status !== 'Success') throw failure((output + errors).trim() || (status?.message ?? ''));
   } finally {
     const path = apiPath(types.Job.apiVersion, types.Job.resource, { namespace, name: job });
-    await orWithLease(run, ifExists(client.json({ method: 'DELETE', path, body: { propagationPolicy: 'Background' } })));
+    await orWithLease(
+      run,
+      ifExists(client.json({ method: 'DELETE', path, body: { propagationPolicy: 'Background' } })),
+    );
   }
 }
 
@@ -99,7 +119,11 @@ function startFailure({ status }: V1Pod): string | undefined {
 }
 
 function isUnschedulable({ status }: V1Pod): boolean {
-  return status?.conditions?.some(({ reason, message = '' }) => reason === 'Unschedulable' && /Insufficient|Too many pods/.test(message)) === true;
+  return (
+    status?.conditions?.some(
+      ({ reason, message = '' }) => reason === 'Unschedulable' && /Insufficient|Too many pods/.test(message),
+    ) === true
+  );
 }
 
 async function createJob({ client }: Run, namespace: string, pod: Json<V1PodTemplateSpec>): Promise<string> {
@@ -110,11 +134,17 @@ async function createJob({ client }: Run, namespace: string, pod: Json<V1PodTemp
 
 /** A Job that can't be deleted ends with its lease. That must not hide the result of the work. */
 async function orWithLease({ services }: Run, removal: Promise<unknown>): Promise<void> {
-  await removal.catch((error: unknown) => services.log('info', `Can't delete a temporary Job: ${logText(error)}`));
+  await removal.catch((error: unknown) =>
+    services.log('info', `Can't delete a temporary Job: ${logText(error)}`),
+  );
 }
 
 /** Gives `work` the files of a claim, in a temporary pod that ends afterward, or if another pod needs it. */
-export async function withVolume<T>(run: Run, { object, pod }: CopiedClaim, work: (access: Access) => Promise<T>): Promise<T> {
+export async function withVolume<T>(
+  run: Run,
+  { object, pod }: CopiedClaim,
+  work: (access: Access) => Promise<T>,
+): Promise<T> {
   const { services, cluster, report } = run;
   const { namespace = '', name, uid = '' } = object;
   const volume = { ...cluster, namespace, name, uid };
@@ -123,7 +153,11 @@ export async function withVolume<T>(run: Run, { object, pod }: CopiedClaim, work
   try {
     await helper.start(run, (warning) => report(`${name}: ${warning || l10n.t('starting a temporary pod')}`));
     const isReadOnly = pod.spec?.volumes?.[0]?.persistentVolumeClaim?.readOnly;
-    return await work(await (isReadOnly ? accessToRead(run, volume) : accessToChange(run, { volume, path: '', allowsInUse: false })));
+    return await work(
+      await (isReadOnly
+        ? accessToRead(run, volume)
+        : accessToChange(run, { volume, path: '', allowsInUse: false })),
+    );
   } finally {
     await orWithLease(run, helper.remove());
   }

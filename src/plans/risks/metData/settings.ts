@@ -94,22 +94,34 @@ export function compareWithValues(
   const isComplete = unreadConfigMaps(side, find).length === 0;
   return (facts.data?.lastingSettings ?? []).flatMap((setting) => {
     const text = values[setting.names[0] ?? ''];
-    return compareReadings(facts, setting, { text, value: { text, keys: [] } }, readSetting(setting, side, find, isComplete));
+    return compareReadings(
+      facts,
+      setting,
+      { text, value: { text, keys: [] } },
+      readSetting(setting, side, find, isComplete),
+    );
   });
 }
 
-function compareReadings(facts: SystemFacts, setting: LastingSetting, old: Reading, next: Reading): readonly SettingDifference[] {
+function compareReadings(
+  facts: SystemFacts,
+  setting: LastingSetting,
+  old: Reading,
+  next: Reading,
+): readonly SettingDifference[] {
   if (isHarmless(setting, old, next)) return [];
   const [first = ''] = setting.names;
-  return [{
-    type: 'setting',
-    facts,
-    name: isOption(first) ? first.slice(2) : (next.name ?? old.name ?? first),
-    isReadOnce: setting.isReadOnce ?? false,
-    isChanged: old.text !== undefined && next.text !== undefined,
-    isTurnedOn: next.text?.endsWith('yes') === true && old.text !== 'yes',
-    source: next.value?.keys.at(-1)?.source,
-  }];
+  return [
+    {
+      type: 'setting',
+      facts,
+      name: isOption(first) ? first.slice(2) : (next.name ?? old.name ?? first),
+      isReadOnce: setting.isReadOnce ?? false,
+      isChanged: old.text !== undefined && next.text !== undefined,
+      isTurnedOn: next.text?.endsWith('yes') === true && old.text !== 'yes',
+      source: next.value?.keys.at(-1)?.source,
+    },
+  ];
 }
 
 interface Reading {

@@ -30,7 +30,10 @@ export interface BackUpStep extends CopyStep {
 export interface RestoreStep extends CopyStep {
   readonly type: 'restore';
   /** `keptFolders` are the folders that the kubelet creates for a `subPath`. */
-  readonly claims: readonly (CopiedClaim & { readonly saved: SavedClaim; readonly keptFolders: readonly string[] })[];
+  readonly claims: readonly (CopiedClaim & {
+    readonly saved: SavedClaim;
+    readonly keptFolders: readonly string[];
+  })[];
   /** The merge patches that give Secrets the backup's passwords. */
   readonly secrets: readonly { readonly object: StepObject; readonly patch: SecretPatch }[];
 }
@@ -39,4 +42,3 @@ interface SecretPatch {
   readonly metadata?: object;
   readonly data: Readonly<Record<string, string>>;
 }
-

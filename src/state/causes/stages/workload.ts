@@ -49,6 +49,7 @@ export const workload = {
   },
   'backup-interrupted': defineCause<{ restart: string }>({
     summary: () => l10n.t('Backup interrupted'),
+    command: 'backUpSet',
     remedy: ({ restart }) =>
       restart === '0'
         ? l10n.t(
@@ -61,6 +62,7 @@ export const workload = {
   }),
   'restore-interrupted': defineCause<{ restart?: string | undefined }>({
     summary: () => l10n.t('Restore interrupted'),
+    command: 'restoreSet',
     remedy: ({ restart = '0' }) =>
       restart === '0'
         ? l10n.t(
@@ -73,6 +75,7 @@ export const workload = {
   }),
   'started-during-restore': {
     summary: () => l10n.t('Restore interrupted, but scaled up'),
+    command: 'restoreSet',
     remedy: () =>
       l10n.t(
         'Suspend whatever scaled the StatefulSet up, then run Restore… again. That replaces anything its pods have written since.',

@@ -1,0 +1,52 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import type { V1Pod } from '@kubernetes/client-node';
+import type { Cluster } from '../../../dev/cluster/cluster.ts';
+import { diskFolder } from '../../../dev/cluster/realNode/disks.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
+import { postgresql } from '../../../src/manifests/scaffold/postgresql.ts';
+import { realNodeCluster, skip } from '../realNodeSupport.ts';
+import { Installation, psql } from './backupSupport.ts';
+
+describe('Back Up and Restore with a real PostgreSQL', { skip }, () => {
+  let cluster: Cluster;
+  before(async () => void (cluster = await realNodeCluster()));
+  after(() => cluster.stop());
+
+  test('the rows open with the password of the Secret', async (t) => {
+    const read = psql('SELECT n FROM orders');
+    const original = new Installation(t, cluster, postgresql(), 'backup-shop');
+    const copy = new Installation(t, cluster, postgresql(), 'backup-copy', 'orders');
+    await Promise.all([original.install(), copy.install()]);
+    await original.ask(psql('CREATE TABLE orders (n int); INSERT INTO orders VALUES (7)'));
+    const folder = await original.backUp();
+    await original.assertAnswer(read, '7');
+
+    await t.test('after the namespace was lost', async () => {
+      await original.lose();
+      await original.install();
+      await original.restore(folder);
+      await original.assertAnswer(read, '7');
+    });
+
+    await t.test('in a set with another name', async () => {
+      await copy.restore(folder);
+      await copy.assertAnswer(read, '7');
+    });
+
+    await t.test('in a set that crashes', async () => {
+      await rm(join(diskFolder(cluster, 'backup-copy', 'data-orders-0'), '18/docker/global/pg_control'));
+      await cluster.must(['delete', 'pod', 'orders-0', '-n', 'backup-copy']);
+      await eventually(
+        'a crash',
+        async () =>
+          (await cluster.get<V1Pod>('pod', 'orders-0', 'backup-copy'))?.status?.containerStatuses?.[0]
+            ?.restartCount,
+        120_000,
+      );
+      await copy.restore(folder);
+      await copy.assertAnswer(read, '7');
+    });
+  });
+});

@@ -52,7 +52,10 @@ journey(
       await window.page.locator('.monaco-dialog-box').waitFor();
       await window.milestone('apply');
       const { detail } = await window.dialog('Apply');
-      assert.match(detail, /^This creates .*StatefulSet mongodb.*\s+It generates a random password in .*$/);
+      assert.match(
+        detail,
+        /^This creates .*StatefulSet mongodb.*\s+The volumes are new .*\s+It generates a random password in .*$/,
+      );
       for (const pod of ['mongodb-0', 'mongodb-1', 'mongodb-2']) await window.until(pod, /^Ready/, 60_000);
       await showsNodesOfPods();
       await window.expand(await nodeOf('mongodb-0'));

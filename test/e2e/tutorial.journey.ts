@@ -314,7 +314,7 @@ journey(
       await runOnFolder(window, 'Apply Manifest');
       const { message, detail } = await window.dialog('Apply');
       assert.equal(message, 'Apply 7 objects to kube-sets?');
-      assert.match(detail, /^This creates .*$/);
+      assert.match(detail, /^This creates .*\s+The volumes are new and empty\.$/);
       await window.until('fluentd', /^([1-9])\/\1 ready/);
       await window.until('mongodb', /^2\/2 ready/);
       await untilNamespacesReady(window);

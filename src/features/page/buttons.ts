@@ -11,6 +11,8 @@ const HEADER_BUTTONS = {
   editWorkload: 'edit',
   scaleSet: 'arrow-both',
   restartSet: 'sync',
+  backUpSet: 'archive',
+  restoreSet: 'history',
   uncordon: 'unlock',
   drain: 'sign-out',
   previewDrain: 'eye',

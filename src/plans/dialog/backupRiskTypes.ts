@@ -54,7 +54,10 @@ export const backupRiskTypes = {
     message: ({ set, starters }) =>
       sentences(
         l10n.t('{0} must be suspended.', namesText(starters, 2)),
-        l10n.t("Kube Sets can't check that. If it starts the pods of {0} meanwhile, the copy fails.", set),
+        l10n.t(
+          "Kube Sets can't check the suspension. If the pods of {0} start meanwhile, the copy fails.",
+          set,
+        ),
       ),
   }),
   'backup-password': defineRisk<{ contents: Unread | 'saved' | 'none' | 'missing' | 'absent' }>({

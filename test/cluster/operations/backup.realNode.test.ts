@@ -8,13 +8,17 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import { postgresql } from '../../../src/manifests/scaffold/postgresql.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 import { Installation, psql } from './backupSupport.ts';
+import { interrupt } from './interruptedBackups.ts';
 
-describe('Back Up and Restore with a real PostgreSQL', { skip }, () => {
+describe('Back Up and Restore on the real node', { skip }, () => {
   let cluster: Cluster;
   before(async () => void (cluster = await realNodeCluster()));
   after(() => cluster.stop());
 
-  test('the rows open with the password of the Secret', async (t) => {
+  test('a cancelled restore leaves the set stopped until it is run again', (t) =>
+    interrupt(t, cluster, 'restore', 'the first copy', 'Cancel'));
+
+  test('the rows of PostgreSQL open with the password of the Secret', async (t) => {
     const read = psql('SELECT n FROM orders');
     const original = new Installation(t, cluster, postgresql(), 'backup-shop');
     const copy = new Installation(t, cluster, postgresql(), 'backup-copy', 'orders');

@@ -1,0 +1,152 @@
+import assert from 'node:assert/strict';
+import { createHash, randomBytes } from 'node:crypto';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import type { V1PersistentVolumeClaim, V1Pod, V1StatefulSet } from '@kubernetes/client-node';
+import { CancellationTokenSource } from 'vscode-jsonrpc';
+import { type Cluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { addDisk, diskFolder } from '../../../dev/cluster/realNode/disks.ts';
+import { busybox } from '../../../dev/cluster/realNode/images/busybox/image.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
+import { isHelperName } from '../../../src/domain/names.ts';
+import { planProgress } from '../../../src/operations/protocol.ts';
+import { findRefusal } from '../../../src/plans/dialog/planText.ts';
+import { proxied } from '../../support/proxiedCluster.ts';
+import { TestWorker } from '../../support/worker.ts';
+import { perform, planOf, runPlan } from './commandSupport.ts';
+
+/** The progress messages at which a stage of either command has begun. */
+export const stages = {
+  'the trial': /^Trying/,
+  'the stop': /^Waiting for db-/,
+  'the start of a temporary pod': /^data-db-0: starting/,
+  'the first copy': /^data-db-0: \d/,
+  'the last copy': /^data-db-1: \d/,
+};
+export const faults = ['Cancel', 'a cut connection', 'a killed temporary pod', 'a reload'] as const;
+type Stage = keyof typeof stages;
+type Fault = (typeof faults)[number];
+
+const CLAIMS = ['data-db-0', 'data-db-1'];
+/** With the network's rate, a copy takes some seconds. */
+const FILE_BYTES = 3 << 20;
+const md5 = (data: Buffer): string => createHash('md5').update(data).digest('hex');
+
+/** Each pod logs the checksum of the data on which it starts. */
+const podSpec = {
+  containers: [
+    {
+      name: 'main',
+      image: busybox.name,
+      command: ['sh', '-c', 'cat /data/rows | md5sum; trap "sleep 1; exit" TERM; sleep 9999 & wait'],
+      volumeMounts: [{ name: 'data', mountPath: '/data' }],
+    },
+  ],
+};
+
+/** Interrupts a command on a set of two, checks what it leaves, and runs it again. */
+export async function interrupt(
+  t: TestContext,
+  cluster: Cluster,
+  type: 'backUp' | 'restore',
+  stage: Stage,
+  fault: Fault,
+): Promise<void> {
+  const space = await testNamespace(cluster, 'cut');
+  t.after(() => space.remove());
+  const namespace = space.name;
+  await using proxy = await proxied(cluster);
+  const openWindow = (): TestWorker => {
+    const worker = new TestWorker({ kubeconfig: [proxy.kubeconfig], namespaces: [namespace] });
+    t.after(() => worker.dispose());
+    return worker;
+  };
+  const fileOf = (claim: string): string => join(diskFolder(cluster, namespace, claim), 'rows');
+  const fill = (): Promise<string[]> =>
+    Promise.all(
+      CLAIMS.map(async (claim) => {
+        const data = randomBytes(FILE_BYTES);
+        await writeFile(fileOf(claim), data);
+        return md5(data);
+      }),
+    );
+  const pods = () => cluster.list<V1Pod>('pods', namespace);
+  const liveSet = async () => (await cluster.get<V1StatefulSet>('sts', 'db', namespace)) ?? assert.fail();
+  const untilRunning = () =>
+    eventually('two ready pods', async () => (await liveSet()).status?.readyReplicas === 2, 120_000, 500);
+  const onDisk = () => Promise.all(CLAIMS.map(async (claim) => md5(await readFile(fileOf(claim)))));
+  const marks = async () =>
+    (await cluster.list<V1PersistentVolumeClaim>('pvc', namespace)).filter(
+      ({ metadata }) => metadata?.annotations?.['kubesets/restoring'],
+    ).length;
+
+  for (const claim of CLAIMS) await addDisk(cluster, namespace, claim);
+  const saved = await fill();
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec }];
+  await cluster.apply(
+    workload('StatefulSet', 'db', { namespace, podSpec, spec: { replicas: 2, volumeClaimTemplates } }),
+  );
+  await untilRunning();
+  const set = { kind: 'StatefulSet', namespace, name: 'db' } as const;
+  const place = await mkdtemp(join(cluster.dir, 'backups-'));
+  const operation = { type, set, folder: join(place, 'first'), image: busybox.name };
+  let worker = openWindow();
+  if (type === 'restore') await perform(worker, { ...operation, type: 'backUp' });
+  await untilRunning();
+  const before = type === 'restore' ? await fill() : saved;
+
+  proxy.network.rate = 1 << 20;
+  const reached = Promise.withResolvers<'reached'>();
+  worker.client.on(planProgress, ({ message }) => stages[stage].test(message) && reached.resolve('reached'));
+  const cancellation = new CancellationTokenSource();
+  const ended = Promise.allSettled([
+    runPlan(worker, operation, await planOf(worker, operation), cancellation.token),
+  ]);
+  assert.equal(await Promise.race([reached.promise, ended]), 'reached');
+  if (fault === 'Cancel') cancellation.cancel();
+  else if (fault === 'a reload') {
+    worker.dispose();
+    worker = openWindow();
+  } else if (fault === 'a cut connection') {
+    proxy.disconnect();
+    await new Promise((resolve) => setTimeout(resolve, 3_000));
+    await proxy.network.listen();
+  } else {
+    const findPod = async () => (await pods()).map(({ metadata }) => metadata?.name ?? '').find(isHelperName);
+    const pod = await eventually('a temporary pod', findPod, 60_000);
+    await cluster.must(['delete', 'pod', pod, '-n', namespace, '--grace-period=1', '--ignore-not-found']);
+  }
+  const [result] = await ended;
+  t.diagnostic(result.status === 'rejected' ? String(result.reason) : JSON.stringify(result.value));
+  proxy.network.rate = Infinity;
+
+  const hasEnded = async (): Promise<boolean> =>
+    (await marks()) > 0 || !(await liveSet()).metadata?.annotations?.['kubesets/stopped'];
+  if (fault !== 'a reload') await eventually('the set is started or marked', hasEnded, 60_000);
+  if ((await marks()) > 0) {
+    assert.deepEqual([type, await marks(), (await liveSet()).spec?.replicas], ['restore', 2, 0]);
+    const refusal = findRefusal(await planOf(worker, { type: 'scale', set, replicas: 2 }));
+    assert.equal(refusal?.code, 'restore-unfinished');
+  } else {
+    assert.ok([before.join(), saved.join()].includes((await onDisk()).join()), 'the data is old or new');
+    if (fault !== 'a reload') await untilRunning();
+  }
+
+  if (type === 'backUp') {
+    const visible = (await readdir(place)).filter((name) => fault !== 'a reload' || !name.startsWith('.'));
+    const isComplete = result.status === 'fulfilled' && 'done' in result.value && result.value.done === 1;
+    assert.deepEqual(visible, isComplete ? ['first'] : []);
+    operation.folder = join(place, 'second');
+  }
+  await perform(worker, operation);
+  await untilRunning();
+  const logOf = (pod: string) => cluster.must(['logs', '-n', namespace, pod]);
+  const seen = await Promise.all(
+    ['db-0', 'db-1'].map((pod) => eventually('a checksum', async () => (await logOf(pod)).slice(0, 32))),
+  );
+  assert.deepEqual([seen, await marks()], [saved, 0]);
+  await rm(place, { recursive: true });
+}

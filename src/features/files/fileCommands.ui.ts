@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../base/errors.ts';
 import { shortListText } from '../../base/listText.ts';
+import { memo } from '../../base/memo.ts';
 import { withoutLinks } from '../../base/visible.ts';
 import { notify, showDialog, withStatus } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
@@ -9,23 +10,28 @@ import { confirmByName } from '../../operations/confirm.ui.ts';
 import { type FilesDeps, makeReachable, withFileProgress } from './browseFiles.ui.ts';
 import type { FileNode } from './filesView.ui.ts';
 import { changeOf, type OpenVolume, uriOf } from './fileSystem.ui.ts';
-import { sizeText } from '../../base/sizeText.ts';
-import { volumeLabel } from './fileText.ts';
-import { type Entry, fileRequests, type Upload, type UploadPreview, type Volume } from './protocol.ts';
+import { sizeText, volumeLabel } from './fileText.ts';
+import {
+  type Downloaded,
+  type Entry,
+  fileRequests,
+  type Upload,
+  type UploadPreview,
+  type Volume,
+  type VolumeUse,
+} from './protocol.ts';
 
 // The commands of the Files view.
+
+type NodeType = Entry['type'] | 'volume';
 
 /**
  * Returns the clicked row. VS Code passes none while it reloads the view, so the user then chooses among the
  * rows of these types, as in the other views.
  * @throws UserError (`cancelled`)
  */
-async function nodeOf(
-  { files }: FilesDeps,
-  arg: unknown,
-  ...types: readonly (Entry['type'] | 'volume')[]
-): Promise<FileNode> {
-  if (typeof arg === 'object' && arg !== null && 'open' in arg) return arg as FileNode;
+async function nodeOf({ files }: FilesDeps, arg: unknown, ...types: readonly NodeType[]): Promise<FileNode> {
+  if (isFileNode(arg)) return arg;
   const nodes = (await files()).nodes.filter(({ entry }) => types.includes(entry?.type ?? 'volume'));
   const choices = nodes.map((node) => {
     const { volume } = node.open;
@@ -39,13 +45,57 @@ async function nodeOf(
   return node;
 }
 
+function isFileNode(row: unknown): row is FileNode {
+  return typeof row === 'object' && row !== null && 'open' in row;
+}
+
+/**
+ * Returns the selected rows without notes, or else the clicked one. VS Code passes the selection only if the
+ * clicked row is a part of it.
+ * @throws UserError if VS Code has lost some of them
+ */
+async function nodesOf(
+  deps: FilesDeps,
+  clicked: unknown,
+  selected: unknown,
+  ...types: readonly NodeType[]
+): Promise<readonly FileNode[]> {
+  const rows: readonly unknown[] = Array.isArray(selected) && selected.length > 1 ? selected : [clicked];
+  if (rows.every(Boolean)) return rows.filter(isFileNode);
+  if (rows.length === 1) return [await nodeOf(deps, clicked, ...types)];
+  throw new UserError({
+    code: 'conflict',
+    message: vscode.l10n.t('The view was updating, so the selection is incomplete.'),
+    remedy: vscode.l10n.t('Try again.'),
+  });
+}
+
+/** Leaves out what a selected folder or volume contains. */
+function outermost(nodes: readonly FileNode[]): readonly FileNode[] {
+  return [...Map.groupBy(nodes, ({ open }) => open).values()].flatMap((ofVolume) => {
+    const paths = new Set(ofVolume.map(({ path }) => path));
+    const isInside = (path: string): boolean =>
+      path !== '' && (paths.has(parentOf(path)) || isInside(parentOf(path)));
+    return ofVolume.filter(({ path }) => !isInside(path));
+  });
+}
+
+function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf('/'));
+}
+
 export async function refreshFiles({ files }: FilesDeps): Promise<void> {
   await (await files()).refresh();
 }
 
-export async function closeVolume(deps: FilesDeps, arg?: unknown): Promise<void> {
-  const { open } = await nodeOf(deps, arg, 'volume');
-  await (await deps.files()).close(open);
+export async function closeVolume(deps: FilesDeps, clicked?: unknown, selected?: unknown): Promise<void> {
+  const volumes = (await nodesOf(deps, clicked, selected, 'volume')).filter(({ entry }) => !entry);
+  const files = await deps.files();
+  await forEachSelected(volumes, nameOf, ({ open }) => files.close(open));
+}
+
+function nameOf({ open, path }: FileNode): string {
+  return path || volumeLabel(open.volume);
 }
 
 /** *Allow Changes* lets editors save the files of a volume, until it is closed. */
@@ -111,18 +161,25 @@ function folderDownload(deps: FilesDeps, open: OpenVolume, path: string): Change
 }
 
 export async function deleteFile(deps: FilesDeps, clicked?: unknown, selected?: unknown): Promise<void> {
-  const node = await nodeOf(deps, clicked, 'folder', 'file', 'link', 'special');
+  const rows = await nodesOf(deps, clicked, selected, 'folder', 'file', 'link', 'special');
+  // Select All includes the rows of volumes.
+  const nodes = outermost(rows.filter(({ path }) => path !== ''));
+  const [node] = nodes;
+  if (!node || nodes.some(({ open }) => open !== node.open))
+    throw new UserError({
+      code: 'invalid',
+      message: node
+        ? vscode.l10n.t('Select only files and folders of one volume.')
+        : vscode.l10n.t("Select the files and folders to delete. This command doesn't delete volumes."),
+    });
   const { open } = node;
-  const paths = outermostPaths(
-    node,
-    node === clicked && Array.isArray(selected) ? (selected as FileNode[]) : [],
-  );
+  const paths = nodes.map(({ path }) => path);
   await deps.worker.request(fileRequests.assertWritable, open.volume);
   const names = shortListText(paths);
   const confirmed = await confirmChange(deps, open.volume, {
     message: (place) => vscode.l10n.t('Permanently delete {0} from {1}?', names, place),
     action: vscode.l10n.t('Delete'),
-    ...(paths.length === 1 && paths[0] === node.path
+    ...(paths.length === 1
       ? lossOfOne(deps, node)
       : {
           detail: vscode.l10n.t("The selected files and folders can't be restored."),
@@ -143,17 +200,6 @@ export async function deleteFile(deps: FilesDeps, clicked?: unknown, selected?: 
   }
 }
 
-/** Leaves out what a selected folder contains. @throws UserError unless all rows are entries of one volume */
-function outermostPaths(clicked: FileNode, selected: readonly FileNode[]): readonly string[] {
-  if (selected.some(({ open, entry }) => open !== clicked.open || !entry))
-    throw new UserError({
-      code: 'invalid',
-      message: vscode.l10n.t('Select only files and folders of one volume.'),
-    });
-  const paths = [...new Set([...selected, clicked].map(({ path }) => path))];
-  return paths.filter((path) => !paths.some((other) => path.startsWith(`${other}/`)));
-}
-
 function lossOfOne(deps: FilesDeps, node: FileNode): Pick<ChangeQuestion, 'detail' | 'instead'> {
   const { open, path, entry } = node;
   return {
@@ -164,7 +210,7 @@ function lossOfOne(deps: FilesDeps, node: FileNode): Pick<ChangeQuestion, 'detai
     instead:
       entry?.type === 'file' || entry?.type === 'folder'
         ? { title: vscode.l10n.t('Download Instead'), run: () => downloadFiles(deps, node) }
-        : folderDownload(deps, open, path.slice(0, path.lastIndexOf('/'))),
+        : folderDownload(deps, open, parentOf(path)),
   };
 }
 
@@ -186,6 +232,10 @@ export async function uploadFiles(deps: FilesDeps, arg?: unknown): Promise<void>
   try {
     await withFileProgress(worker, vscode.l10n.t('Uploading {0}', label), (id, token) =>
       worker.request(fileRequests.upload, { ...changeOf(confirmed, path), id, source, replaced }, token),
+    );
+    void notify(
+      'information',
+      vscode.l10n.t('Uploaded {0} to folder {1} of {2}.', label, path || '/', volumeLabel(open.volume)),
     );
   } finally {
     await refreshFiles(deps);
@@ -230,38 +280,80 @@ function uploadText({ fileCount, size, replaced, kept, skipped }: UploadPreview)
   return sentences.filter(Boolean).join(' ');
 }
 
-export async function downloadFiles(deps: FilesDeps, arg?: unknown): Promise<void> {
+export async function downloadFiles(deps: FilesDeps, clicked?: unknown, selected?: unknown): Promise<void> {
   const { worker } = deps;
-  const { open, path, entry } = await nodeOf(deps, arg, 'volume', 'folder', 'file');
-  const { volume } = open;
-  const [folder] = await chooseLocal({
+  const rows = outermost(await nodesOf(deps, clicked, selected, 'volume', 'folder', 'file'));
+  const nodes = rows.filter(canDownload);
+  if (nodes.length === 0)
+    throw new UserError({
+      code: 'invalid',
+      message: vscode.l10n.t("Select files or folders. Links and special files can't be downloaded."),
+    });
+  const [{ fsPath: localFolder }] = await chooseLocal({
     canSelectFiles: false,
     canSelectFolders: true,
     openLabel: vscode.l10n.t('Download Here'),
   });
-  const { usedBy } = await worker.request(fileRequests.use, volume);
-  const title = vscode.l10n.t('Downloading {0}', entry?.name ?? volumeLabel(volume));
-  const { localPath, skipped, hasChanged } = await withFileProgress(worker, title, (id, token) =>
-    worker.request(fileRequests.download, { id, volume, path, localFolder: folder.fsPath }, token),
-  );
-  const sentences = [
-    vscode.l10n.t('Downloaded {0}.', localPath),
-    hasChanged &&
+  const copies: Copy[] = [];
+  const uses = new Map<OpenVolume, Promise<VolumeUse>>();
+  const names = nodes.map(baseName);
+  try {
+    await withFileProgress(worker, vscode.l10n.t('Downloading {0}', shortListText(names)), (id, token) =>
+      forEachSelected(nodes, nameOf, async (node) => {
+        const { open, path } = node;
+        const { usedBy } = await memo(uses, open, () => worker.request(fileRequests.use, open.volume));
+        const request = { id, volume: open.volume, path, localFolder };
+        copies.push({ node, usedBy, ...(await worker.request(fileRequests.download, request, token)) });
+      }),
+    );
+  } finally {
+    reportDownload(rows, copies, localFolder);
+  }
+}
+
+function baseName({ open, entry }: FileNode): string {
+  return entry?.name ?? volumeLabel(open.volume);
+}
+
+function canDownload({ entry }: FileNode): boolean {
+  return entry?.type !== 'link' && entry?.type !== 'special';
+}
+
+interface Copy extends Downloaded, Pick<VolumeUse, 'usedBy'> {
+  readonly node: FileNode;
+}
+
+/** Says what has arrived of the selected rows, also after a failure or a cancellation. */
+function reportDownload(rows: readonly FileNode[], copies: readonly Copy[], localFolder: string): void {
+  const [first] = copies;
+  if (!first) return;
+  const isSingle = rows.length === 1;
+  const isComplete = copies.length === rows.length;
+  const prefixOf = (node: FileNode): string => (isSingle ? '' : `${baseName(node)}/`);
+  const skipped = [
+    ...rows.filter((row) => !canDownload(row)).map(({ path }) => path.slice(1)),
+    ...copies.flatMap(({ node, skipped }) => skipped.map((path) => prefixOf(node) + path)),
+  ];
+  const pod = copies.find(({ usedBy }) => usedBy)?.usedBy?.pod.name;
+  const warnings = [
+    copies.some(({ hasChanged }) => hasChanged) &&
       vscode.l10n.t('The copy may be inconsistent: files changed meanwhile, or the pod became unreachable.'),
     skipped.length > 0 &&
       vscode.l10n.t(
         'The copy lacks {0}. Links, other volumes and deleted files are skipped.',
         shortListText(skipped),
       ),
-    usedBy &&
-      vscode.l10n.t(
-        "Pod {0} uses this volume: the files of a running database aren't a backup.",
-        usedBy.pod.name,
-      ),
+    pod && vscode.l10n.t("Pod {0} uses this volume: the files of a running database aren't a backup.", pod),
   ].filter(Boolean);
+  const ofSeveral = isComplete
+    ? vscode.l10n.t('Downloaded {0} items to {1}.', rows.length, localFolder)
+    : vscode.l10n.t('Downloaded {0} of {1} items to {2}.', copies.length, rows.length, localFolder);
+  const text = [isSingle ? vscode.l10n.t('Downloaded {0}.', first.localPath) : ofSeveral, ...warnings];
   // VS Code shows only the first line of a notification without a button.
   const copy = vscode.l10n.t('Copy Path');
-  void notify(sentences.length > 1 ? 'warning' : 'information', sentences.join(' '), copy).then((answer) =>
+  const severity = isComplete && warnings.length === 0 ? 'information' : 'warning';
+  const localPath = isSingle ? first.localPath : localFolder;
+  void notify(severity, text.join(' '), copy).then((answer) =>
     answer === copy ? vscode.env.clipboard.writeText(localPath) : undefined,
   );
 }

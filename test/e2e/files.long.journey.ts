@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, readFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { startCluster, type Cluster } from '../../dev/cluster/cluster.ts';
@@ -138,8 +138,37 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.choose('Files…');
   await chooseLocal(join(folder, 'server.conf'), 'server.conf');
   await confirm('Upload', 'upload');
+  await window.toast('Uploaded server.conf to folder /base');
   await window.until('base', '580Ki', 60_000, 'Files');
   await untilPasses(async () => assert.match(await exec('ls /data/base'), /server\.conf/));
+
+  await writeFile(join(folder, 'large'), Buffer.alloc(20 << 20));
+  await window.menu('base', 'Upload…', 'Files');
+  await window.choose('Files…');
+  await chooseLocal(join(folder, 'large'), 'large');
+  await window.toast('Not enough space: the upload needs 20Mi');
+
+  const several = await mkdtemp(join(cluster.dir, 'download-'));
+  await mkdir(join(several, 'marker'));
+  await window.row('server.conf', 'Files').click();
+  for (const label of ['a.log', 'base', 'root'])
+    await window.row(label, 'Files').click({ modifiers: ['Control'] });
+  await window.menu('a.log', 'Download…', 'Files');
+  await chooseLocal(`${several}/`, 'marker');
+  await window.toast(/Downloaded 3 of 4 items.*lacks root/);
+  assert.deepEqual((await readdir(several)).sort(), ['a.log', 'base', 'marker', 'server.conf']);
+
+  // The second press adds the volume to its entries.
+  await window.row('root', 'Files').click();
+  await page.keyboard.press('Control+a');
+  await page.keyboard.press('Control+a');
+  await window.row('data-db-0', 'Files').and(page.locator('.selected')).waitFor();
+  await window.menu('base', 'Delete Permanently', 'Files');
+  await page
+    .locator('.monaco-dialog-box', { hasText: /Permanently delete \/base, .* from data-db-0/ })
+    .waitFor();
+  await confirm('Cancel', 'select-all');
+  await window.row('root', 'Files').click();
 
   await window.menu('server.conf', 'Compare with…', 'Files');
   await window.choose('data-db-1');

@@ -50,7 +50,7 @@ export async function listTrees(
   return lists.flat();
 }
 
-function unexpectedOutput(): UserError {
+export function unexpectedOutput(): UserError {
   return new UserError({ code: 'server', message: l10n.t('Unexpected output from stat.') });
 }
 

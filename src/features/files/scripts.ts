@@ -106,6 +106,8 @@ export const scripts = {
   listTrees: script(`shift 4; find "$@" -xdev -mindepth 1 -exec ${STAT} {} +`),
   folderSizes: script('guarded du -xk -d 1 .'),
   mounts: script('pwd -P; cat /proc/self/mounts'),
+  // Prints the user, the block size, all, free and unreserved blocks, and all and free inodes.
+  freeSpace: script(`stat -L -c %u /proc/self && stat -f -c '%S %b %f %a %c %d' .`),
   fingerprint: script(`{ guarded find "$4" -xdev -type f -exec stat -c '%i %s %y %n' {} +; } 2>&1 | md5sum`),
   remove: withTrailer(`${MUST_EXIST}; rm -rf "$4"`),
 
@@ -200,7 +202,8 @@ mv -f "$new" "$4"`,
 
   // Receives the $5 blocks of uploadArchive.worker.ts, whose lists let one program handle thousands of files.
   // Like `write`, it replaces nothing before the copy is checked and a line has arrived. Then it only
-  // renames.
+  // renames. The lists go through a pipe: a child of BusyBox's xargs can rewind a file that they share, and
+  // xargs then repeats names, or passes parts of them.
   upload: withTrailer(
     `
 target=$PWD
@@ -209,7 +212,7 @@ tree=$new/tree
 each() {
   list=$1
   shift
-  [ ! -f "$list" ] || xargs -0 "$@" <"$list"
+  [ ! -f "$list" ] || cat "$list" | xargs -0 "$@"
 }
 merge() (
   cd "$tree/$1" || exit

@@ -9,6 +9,7 @@ import { scripts, UPLOAD_BLOCK } from './scripts.ts';
 import { counted, type OnProgress, withLocalErrors } from './transfers.worker.ts';
 import { packUpload } from './uploadArchive.worker.ts';
 import { findKept, findOverlap, isFolder, readExisting, readLocalTree } from './uploadPlan.worker.ts';
+import { assertFits } from './uploadSpace.worker.ts';
 
 type Request = Omit<Upload, 'volume'>;
 
@@ -24,7 +25,9 @@ export function previewUpload(access: Access, { path, source }: Request): Promis
         message: l10n.t('{0} has no files to upload.', source.localPaths.join(', ')),
       });
     const existing = await readExisting(access, path, entries);
-    const { replaced, merged } = findOverlap(path, entries, existing);
+    const overlap = findOverlap(path, entries, existing);
+    await assertFits(access, path, entries, overlap);
+    const { replaced, merged } = overlap;
     const kept = findKept(source.type === 'contents' ? ['.', ...merged] : merged, entries, existing);
     return {
       fileCount: entries.filter((entry) => !isFolder(entry)).length,
@@ -48,6 +51,7 @@ export function upload(
     const overlap = await readOverlap();
     const confirmed = new Set(replaced);
     if (overlap.replaced.some(({ name }) => !confirmed.has(name))) throw changedMeanwhile(path);
+    await assertFits(access, path, entries, overlap);
     const { blocks, chunks } = packUpload(entries, overlap);
     const size = blocks * UPLOAD_BLOCK;
     let isCommitted = false;

@@ -12,6 +12,7 @@ import { isFolder, type LocalEntry, type Overlap } from './uploadPlan.worker.ts'
 // The archive that the script `upload` receives: the files in `tree`, lists of their names, and a checksum.
 
 const TAR_BLOCK = 512;
+const CHECKSUM_LENGTH = 32;
 
 /** The script must know the length in advance, because older servers can't close its input. */
 export function packUpload(
@@ -32,6 +33,12 @@ export function packUpload(
     yield* inBlocks(pack as AsyncIterable<Buffer>, blocks * UPLOAD_BLOCK);
   }
   return { blocks, chunks: chunks() };
+}
+
+/** Returns the length of each file that the script stores before it replaces anything. */
+export function storedSizes(entries: readonly LocalEntry[], overlap: Overlap): readonly number[] {
+  const lists = [...nameLists(entries, overlap).values()];
+  return [...entries.map(({ size }) => size), ...lists.map(({ length }) => length), CHECKSUM_LENGTH];
 }
 
 /** A replaced file keeps its owner and mode. Root gives a new entry to the owner of its folder, its heir. */

@@ -39,6 +39,14 @@ export interface Overlap {
   readonly added: readonly Pick<Entry, 'name' | 'owner'>[];
 }
 
+/**
+ * Returns the mode of a new file. Windows has no modes, and its drives and shares appear writable for
+ * everyone on other systems. Such a file may be a key, so it becomes private.
+ */
+function uploadedMode(localMode: number): number {
+  return process.platform === 'win32' || localMode & 0o002 ? 0o600 : localMode & 0o755;
+}
+
 /** Follows a link only if it was selected. */
 export async function readLocalTree(
   { type, localPaths }: Upload['source'],
@@ -59,7 +67,7 @@ export async function readLocalTree(
     const name = prefix + unescapeLinks(basename(localPath));
     if (kind.isFile()) {
       const { size, mode } = statSync(localPath);
-      entries.push({ name, localPath, type: 'file', size, mode: mode & 0o755 });
+      entries.push({ name, localPath, type: 'file', size, mode: uploadedMode(mode) });
     } else if (kind.isDirectory()) {
       entries.push({ name, localPath, type: 'folder', size: 0 });
       await addContents(localPath, `${name}/`);

@@ -92,13 +92,81 @@ describeWithEachToolSet((bin) => {
   test("a private file stays private, and an empty lost+found isn't restored", async () => {
     const [box, local] = [filled({}), filled({ key: 'secret', public: '' })];
     fs.chmodSync(join(local.root, 'key'), 0o600);
-    fs.chmodSync(join(local.root, 'public'), 0o666);
+    fs.chmodSync(join(local.root, 'public'), 0o664);
     fs.mkdirSync(join(local.root, 'lost+found'));
     await upload(box, { ...contentsOf(local.root), replaced: [] }, ignore);
     const modes = fs
       .readdirSync(box.root)
       .map((name) => `${name} ${(fs.statSync(join(box.root, name)).mode & 0o777).toString(8)}`);
     assert.deepEqual(modes, ['key 600', 'public 644']);
+  });
+
+  test('a file from a file system without modes becomes private', async (t) => {
+    const modeAfterUpload = async (mode: number) => {
+      const [box, local] = [filled({}), filled({ cookie: 'secret' })];
+      fs.chmodSync(join(local.root, 'cookie'), mode);
+      await upload(box, { ...contentsOf(local.root), replaced: [] }, ignore);
+      return (fs.statSync(join(box.root, 'cookie')).mode & 0o777).toString(8);
+    };
+    assert.equal(await modeAfterUpload(0o666), '600');
+    // A Windows drive in WSL.
+    assert.equal(await modeAfterUpload(0o777), '600');
+    assert.equal(await modeAfterUpload(0o755), '755');
+    t.mock.property(process, 'platform', 'win32');
+    assert.equal(await modeAfterUpload(0o444), '600');
+  });
+
+  test('replaces more files and merges more folders than one command line can name', async () => {
+    const names = Array.from({ length: 2000 }, (_, i) => `base/${'d'.repeat(90)}${i % 500}/${i}`);
+    const withText = (text: string) => filled(Object.fromEntries(names.map((name) => [name, text])));
+    const [box, local] = [withText('old'), withText('new')];
+    const modes = () =>
+      fs
+        .readdirSync(box.root, { recursive: true, encoding: 'utf8' })
+        .toSorted()
+        .map((name) => fs.statSync(join(box.root, name)).mode);
+    const before = modes();
+    await upload(box, { ...contentsOf(local.root), replaced: names }, ignore);
+    await Promise.all(box.ends);
+    assert.deepEqual(treeOf(box.root), treeOf(local.root));
+    assert.deepEqual(modes(), before);
+  });
+
+  test("refuses an upload that doesn't fit, before it sends anything", async () => {
+    const [box, local] = [filled({ a: 'old' }), filled({ a: '' })];
+    const { bfree, bsize } = fs.statfsSync(box.root);
+    // A sparse file takes no space here, but its copy would.
+    fs.truncateSync(join(local.root, 'a'), 2 * bfree * bsize);
+    const refusal = { message: /^Not enough space: the upload needs .+, but the volume has .+ free/ };
+    await assert.rejects(previewUpload(box, contentsOf(local.root)), refusal);
+    const request = { ...contentsOf(local.root), replaced: ['a'] };
+    await assert.rejects(
+      upload(box, request, () => assert.fail('The upload has started')),
+      refusal,
+    );
+    assert.deepEqual(treeOf(box.root), { a: 'old' });
+  });
+
+  test('counts whole blocks and inodes, but only if the file system reports them', async () => {
+    const local = filled(Object.fromEntries(Array.from({ length: 100 }, (_, i) => [i, 'x'])));
+    /** `facts` has the user, the block size, all, free and unreserved blocks, and all and free inodes. */
+    const preview = (facts: string) => {
+      const box = filled({});
+      const start = box.start.bind(box);
+      box.start = (command) =>
+        start(command.map((part) => part.replace(/stat -L -c %u \/proc\/self &&.*/, `echo ${facts}`)));
+      return previewUpload(box, contentsOf(local.root));
+    };
+    await assert.rejects(
+      preview('999 4096 999 200 50 999 999'),
+      /needs 408Ki, but the volume has 200Ki free/,
+    );
+    await assert.rejects(preview('999 4096 999 200 200 999 50'), /Not enough inodes/);
+    // Root may use the reserved blocks.
+    await preview('0 4096 999 200 50 999 999');
+    // NFS reports the size of its requests as the block size.
+    await preview('999 1048576 999 2 2 999 999');
+    await preview('999 4096 0 0 0 0 0');
   });
 
   test('refuses first to replace a folder, a link, or a file with a folder', async () => {

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../base/errors.ts';
 import { shortListText } from '../../base/listText.ts';
 import { memo } from '../../base/memo.ts';
+import { sizeText } from '../../base/sizeText.ts';
 import { withoutLinks } from '../../base/visible.ts';
 import { notify, showDialog, withStatus } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
@@ -10,7 +11,7 @@ import { confirmByName } from '../../operations/confirm.ui.ts';
 import { type FilesDeps, makeReachable, withFileProgress } from './browseFiles.ui.ts';
 import type { FileNode } from './filesView.ui.ts';
 import { changeOf, type OpenVolume, uriOf } from './fileSystem.ui.ts';
-import { sizeText, volumeLabel } from './fileText.ts';
+import { volumeLabel } from './fileText.ts';
 import {
   type Downloaded,
   type Entry,

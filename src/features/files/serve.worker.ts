@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { logText, UserError } from '../../base/errors.ts';
+import { sizeText } from '../../base/sizeText.ts';
 import { readOnlyError } from '../../kube/api/api.ts';
 import type { BackupsOf } from '../../operations/serve.worker.ts';
 import type { Request } from '../../rpc/messages.ts';
@@ -11,7 +12,6 @@ import type { Session } from '../../state/session/session.ts';
 import { measureWithDf } from '../../views/polls/df.worker.ts';
 import type { ViewServices } from '../../views/services.ts';
 import { accessToChange, accessToRead, findUsingContainer, reach } from './access.worker.ts';
-import { sizeText } from '../../base/sizeText.ts';
 import { volumeLabel } from './fileText.ts';
 import { Helper } from './helper.worker.ts';
 import { fileProgress, fileRequests, type Location } from './protocol.ts';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { sizeText } from './fileText.ts';
+import { sizeText } from '../../base/sizeText.ts';
 import { collect, unexpectedOutput } from './remoteFiles.worker.ts';
 import { type Access, runScript } from './runScript.worker.ts';
 import { scripts } from './scripts.ts';

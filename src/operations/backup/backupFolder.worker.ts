@@ -1,4 +1,4 @@
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { isMap } from '../../base/json.ts';
@@ -40,6 +40,7 @@ const isBackup = objectWith<Backup>({
     objectWith<SavedServer>({
       container: isString,
       image: isString,
+      isCertain: isBoolean,
       isBitnami: isBoolean,
       storesHostNames: isBoolean,
       dataDirectory: optional(isString),
@@ -111,10 +112,20 @@ export class NewBackup {
   /** The folder that has the files until then. */
   readonly folder: string;
   readonly #target: string;
+  readonly #suffix: string;
 
-  constructor(target: string) {
+  constructor(target: string, setUid: string) {
     this.#target = target;
-    this.folder = join(dirname(target), `.${basename(target)}.incomplete`);
+    this.#suffix = `.${setUid}.incomplete`;
+    this.folder = join(dirname(target), `.${basename(target)}${this.#suffix}`);
+  }
+
+  /** Deletes what interrupted backups of this set have left in the same place. */
+  async removeLeftovers(): Promise<void> {
+    const place = dirname(this.folder);
+    for (const name of await readdir(place))
+      if (name.endsWith(this.#suffix) && name !== basename(this.folder))
+        await rm(join(place, name), { recursive: true, force: true });
   }
 
   async create(): Promise<void> {

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { memo } from '../../base/memo.ts';
 import type { UnwrittenPassword } from '../../plans/dialog/backupRiskTypes.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import type { Passwords } from '../../plans/model/backup.ts';
@@ -12,9 +13,7 @@ import {
   stepObject,
   types,
 } from '../../plans/model/item.ts';
-import { isUnchecked } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
-import { deniedText } from '../../plans/preflight/trySteps.worker.ts';
 import { podSpecOf } from '../../plans/risks/metData/handovers.ts';
 import { passwordVariables } from '../../plans/risks/metData/passwords.ts';
 import { knownText, readValue, type Value } from '../../plans/risks/metData/settings.ts';
@@ -27,36 +26,47 @@ import { type Configuration, serversOf } from './servers.worker.ts';
 
 // The values that open a set's data. They are matched by variable, so a Secret may have any name.
 
+/** Returns the variables of a set that may open its data, with their values. */
+function findPasswords(configuration: Configuration, set: SetItem) {
+  const generated = findGeneratedSecret(set.raw)?.name;
+  const isGenerated = ({ source }: Value['keys'][number]): boolean =>
+    source.kind === 'Secret' && source.name === generated;
+  return serversOf(configuration, set).flatMap(({ name, image, start }) => {
+    const facts = systemFacts(image);
+    if (facts && !facts.keepsFirstPassword) return [];
+    const known = passwordVariables(facts);
+    // Such as that of the user for replication.
+    const isOfSystem = (variable: string): boolean =>
+      variable.endsWith('_PASSWORD') && known.some((other) => other.split('_')[0] === variable.split('_')[0]);
+    const own = [...start.env.keys()].map((variable) => variable.replace(/(?<=_PASSWORD)_FILE$/, ''));
+    return [...new Set([...known, ...own])].flatMap((variable) => {
+      const value = readValue(variable, podSpecOf(set), name, configuration.find);
+      const opens = known.includes(variable) || isOfSystem(variable) || value?.keys.some(isGenerated);
+      return value && opens ? { variable, text: knownText(value) } : [];
+    });
+  });
+}
+
 /** Returns the passwords of a set, and a risk that says whether the backup has them. */
 export function collectPasswords(
   snapshot: Snapshot,
   configuration: Configuration,
   set: SetItem,
 ): { readonly passwords: Passwords; readonly risks: readonly Risk[] } {
-  const generated = findGeneratedSecret(set.raw)?.name;
-  const values = serversOf(configuration, set).flatMap(({ name, image, start }) => {
-    const facts = systemFacts(image);
-    const read = (variable: string) => ({
-      variable,
-      value: readValue(variable, podSpecOf(set), name, configuration.find),
-    });
-    if (facts) return passwordVariables(facts).map(read);
-    // Of a program that we don't know, each generated value may open the data.
-    const isGenerated = ({ source }: Value['keys'][number]) =>
-      source.kind === 'Secret' && source.name === generated;
-    return [...start.env.keys()].map(read).filter(({ value }) => value?.keys.some(isGenerated));
-  });
-  const texts = values.flatMap(({ variable, value }) => (value ? { variable, text: knownText(value) } : []));
+  const { unread } = configuration;
+  const found = findPasswords(configuration, set);
   const passwords = Object.fromEntries(
-    texts.flatMap(({ variable, text }) => (text ? [[variable, text]] : [])),
+    found.flatMap(({ variable, text }) => (text ? [[variable, text]] : [])),
   );
   // Without reading a Secret, it is unknown whether `envFrom` takes a password from it.
-  const mayBeImported = texts.length === 0 && values.length > 0 && configuration.unread.length > 0;
-  if (mayBeImported || texts.some(({ text }) => text === undefined)) {
-    const reason = configuration.unread.length === 0 ? 'missing' : unreadReason(snapshot);
+  const mayBeImported = podSpecOf(set).containers?.some(({ envFrom = [] }) =>
+    envFrom.some(({ secretRef }) => unread.includes(secretRef?.name ?? '')),
+  );
+  if (mayBeImported || found.some(({ text }) => text === undefined)) {
+    const reason = unread.length === 0 ? 'missing' : unreadReason(snapshot);
     return { passwords, risks: [{ code: 'backup-password', contents: reason }] };
   }
-  return { passwords, risks: [{ code: 'backup-password', contents: texts.length > 0 ? 'saved' : 'none' }] };
+  return { passwords, risks: [{ code: 'backup-password', contents: found.length > 0 ? 'saved' : 'none' }] };
 }
 
 function unreadReason({ readsSecrets }: Snapshot): 'forbidden' | 'setting' {
@@ -76,20 +86,18 @@ export async function planPasswords(
   passwords: Passwords,
 ): Promise<PasswordPlan> {
   const writes = new Map<SimulatedObject, Record<string, string>>();
-  const risks: Risk[] = [];
+  const lacksOne = findPasswords(configuration, set).some(
+    ({ variable }) => !Object.hasOwn(passwords, variable),
+  );
+  const risks: Risk[] = lacksOne ? [{ code: 'backup-password', contents: 'absent' }] : [];
+  assertOwnKeys(configuration, set, passwords);
   for (const [variable, text] of Object.entries(passwords)) {
     const target = findTarget(snapshot, configuration, set, variable, text);
     if (!target) continue;
     if ('reason' in target) risks.push({ code: 'password-not-restored', variable, ...target });
     else {
-      const data = writes.get(target.secret) ?? {};
       const encoded = Buffer.from(text).toString('base64');
-      if ((data[target.key] ?? encoded) !== encoded)
-        throw invalidError(
-          l10n.t('The backup has two passwords for key "{0}" of Secret {1}.', target.key, target.secret.name),
-          l10n.t('Give {0} a key of its own.', variable),
-        );
-      writes.set(target.secret, { ...data, [target.key]: encoded });
+      writes.set(target.secret, { ...writes.get(target.secret), [target.key]: encoded });
     }
   }
   for (const [secret, data] of writes)
@@ -104,6 +112,26 @@ export async function planPasswords(
   };
 }
 
+function valueIn(configuration: Configuration, set: SetItem, variable: string): Value | undefined {
+  return serversOf(configuration, set).flatMap(
+    ({ name }) => readValue(variable, podSpecOf(set), name, configuration.find) ?? [],
+  )[0];
+}
+
+/** @throws UserError if variables with different passwords read the same key */
+function assertOwnKeys(configuration: Configuration, set: SetItem, passwords: Passwords): void {
+  const texts = new Map<string, string>();
+  for (const [variable, text] of Object.entries(passwords)) {
+    const { source } = valueIn(configuration, set, variable)?.keys[0] ?? {};
+    if (source?.kind !== 'Secret') continue;
+    if (memo(texts, `${source.name}/${source.key}`, () => text) !== text)
+      throw invalidError(
+        l10n.t('The backup has two passwords for key "{0}" of Secret {1}.', source.key, source.name),
+        l10n.t('Give {0} a key of its own.', variable),
+      );
+  }
+}
+
 /** Returns the key to write, or why there is none. Returns undefined if the variable has this value. */
 function findTarget(
   snapshot: Snapshot,
@@ -116,9 +144,7 @@ function findTarget(
   | Omit<UnwrittenPassword, 'variable'>
   | undefined {
   const { find, unread } = configuration;
-  const [value] = serversOf(configuration, set).flatMap(
-    ({ name }) => readValue(variable, podSpecOf(set), name, find) ?? [],
-  );
+  const value = valueIn(configuration, set, variable);
   if (!value) return { reason: unread.length > 0 ? unreadReason(snapshot) : 'noVariable' };
   if (knownText(value) === text) return undefined;
   const [first, second] = value.keys;
@@ -146,9 +172,6 @@ async function findReaders(
   keys: readonly string[],
 ) {
   const { namespace } = set;
-  await snapshot.require(types.StatefulSet, namespace);
-  if (isUnchecked(snapshot, types.StatefulSet, namespace))
-    throw invalidError(deniedText('list statefulsets'));
   const sets = snapshot.all.filter(isSet).filter((other) => other.uid !== set.uid && refersTo(other, secret));
   const readsKey = (other: SetItem): boolean =>
     findPodReferences(podSpecOf(other)).some(

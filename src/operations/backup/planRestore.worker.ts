@@ -5,10 +5,9 @@ import type { Draft } from '../../plans/draft.worker.ts';
 import type { Backup, ClaimPosition, SavedClaim } from '../../plans/model/backup.ts';
 import { namesText } from '../../plans/model/changeText.ts';
 import { invalidError } from '../../plans/model/errors.ts';
-import { isSet, type SetItem, stepObject } from '../../plans/model/item.ts';
+import { isSet, type SetItem, stepObject, types } from '../../plans/model/item.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { podSpecOf } from '../../plans/risks/metData/handovers.ts';
-import { systemFacts } from '../../systems/images.ts';
 import { areOneSystem } from '../../systems/members.ts';
 import { cleanPath } from '../../systems/mounts.ts';
 import type { OperationOf } from '../operation.ts';
@@ -16,7 +15,7 @@ import { type ArchiveContents, inspectArchive } from './archiveContents.worker.t
 import { archivePath, readBackup, readPasswords } from './backupFolder.worker.ts';
 import { planPasswords } from './passwords.worker.ts';
 import { compareServers, readConfiguration } from './servers.worker.ts';
-import { readStoppableSet, RISKS_OF_ANY_STOP, type SetClaim } from './stoppedSet.worker.ts';
+import { readStoppableSet, requireList, RISKS_OF_ANY_STOP, type SetClaim } from './stoppedSet.worker.ts';
 import { planPod, userOf } from './temporaryPods.worker.ts';
 
 /** The present data is replaced, so it doesn't matter whether the next pods could read it. */
@@ -35,6 +34,7 @@ export async function planRestore(snapshot: Snapshot, operation: OperationOf<'re
   const backup = await readBackup(folder);
   const passwords = await readPasswords(folder, backup);
   const { set, replicas, claims, risks } = await readStoppableSet(snapshot, operation.set);
+  await requireList(snapshot, types.StatefulSet, set.namespace);
   assertStandsAlone(snapshot, set);
   assertSameHosts(backup, set);
   const planned = [];
@@ -43,7 +43,6 @@ export async function planRestore(snapshot: Snapshot, operation: OperationOf<'re
   const configuration = await readConfiguration(snapshot, set);
   const { secrets, risks: passwordRisks } = await planPasswords(snapshot, configuration, set, passwords);
   const { name, raw } = set;
-  const lacksPassword = backup.passwords.length === 0;
   return {
     steps: [
       {
@@ -69,16 +68,9 @@ export async function planRestore(snapshot: Snapshot, operation: OperationOf<'re
       ...risks,
       ...compareServers(configuration, set, backup.servers),
       ...passwordRisks,
-      ...(lacksPassword && keepsPassword(backup)
-        ? [{ code: 'backup-password', contents: 'absent' } as const]
-        : []),
     ],
     omittedRisks: [...RISKS_OF_ANY_STOP, ...RISKS_TO_PRESENT_DATA],
   };
-}
-
-function keepsPassword({ servers }: Backup): boolean {
-  return servers.some(({ image }) => systemFacts(image)?.keepsFirstPassword);
 }
 
 function assertStandsAlone({ all }: Snapshot, set: SetItem): void {

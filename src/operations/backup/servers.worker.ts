@@ -68,15 +68,24 @@ export function serversOf(
 export function describeServers(configuration: Configuration, set: SetItem): readonly SavedServer[] {
   const { model } = configuration;
   const rollout = new Rollout(model, model.activate(set) ?? set, set);
-  const writers = findHandovers(model, set, set, rollout).map(({ writer }): PodSpec =>
+  const handovers = findHandovers(model, set, set, rollout);
+  const writers = handovers.map(({ writer }): PodSpec =>
     typeof writer === 'string' ? podSpecOf(set) : writer,
   );
+  const others = handovers.flatMap(({ alternatives }): readonly (PodSpec | 'unknown')[] =>
+    [alternatives].flat(),
+  );
+  const isCertain = ({ name, image }: ContainerStorage): boolean =>
+    others.every(
+      (spec) => spec !== 'unknown' && spec.containers?.find((one) => one.name === name)?.image === image,
+    );
   const servers = [...new Set(writers)].flatMap((spec) =>
     serversOf(configuration, set, spec).map((container): SavedServer => {
       const facts = systemFacts(container.image);
       return {
         container: container.name,
         image: container.image,
+        isCertain: isCertain(container),
         isBitnami: isBitnami(container.start),
         storesHostNames: storesHostNames(container),
         dataDirectory: dataDirectoryOf(container),
@@ -87,7 +96,7 @@ export function describeServers(configuration: Configuration, set: SetItem): rea
   return [...new Map(servers.map((server) => [JSON.stringify(server), server])).values()];
 }
 
-export function storesHostNames({ image, start }: ContainerStorage): boolean {
+function storesHostNames({ image, start }: ContainerStorage): boolean {
   return systemFacts(image)?.members?.storeHostNames?.(start) === true;
 }
 
@@ -130,6 +139,7 @@ export function compareServers(
     const side = { spec: podSpecOf(set), container: reader };
     // The advice for turning a setting on is about running servers.
     return asRisks(
+      ...(writer.isCertain ? [] : [{ type: 'unknownWriter', facts } as const]),
       ...compareWithValues(facts, writer.settings, side, configuration.find).map((one) => ({
         ...one,
         isTurnedOn: false,

@@ -4,7 +4,6 @@ import { claimBase, claimName, compareNames, parseOrdinal } from '../../domain/n
 import { nano, parseQuantity } from '../../domain/quantity.ts';
 import type { Json } from '../../kube/api/types.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
-import { deniedText } from '../../plans/preflight/trySteps.worker.ts';
 import type { ClaimPosition } from '../../plans/model/backup.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 import {
@@ -13,6 +12,7 @@ import {
   isOwnedBy,
   type SetItem,
   type SimulatedObject,
+  type Type,
   types,
 } from '../../plans/model/item.ts';
 import { isUnchecked, Model } from '../../plans/model/model.ts';
@@ -20,6 +20,7 @@ import type { NamedSet } from '../../plans/model/refs.ts';
 import { claimTemplatesOf, deletesClaims, isTemplateClaim } from '../../plans/model/sets.ts';
 import { readOperatorState } from '../../plans/preflight/operatorState.worker.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import { deniedText } from '../../plans/preflight/trySteps.worker.ts';
 import { currentStorage } from '../../plans/risks/localDataRisks.ts';
 import { podSpecOf } from '../../plans/risks/metData/handovers.ts';
 import { findNames } from '../../state/needs/references.ts';
@@ -70,10 +71,7 @@ export async function readStoppableSet(snapshot: Snapshot, wanted: NamedSet): Pr
       l10n.t('Stopping {0} would delete its claims (whenScaled: Delete).', name),
       l10n.t('Set whenScaled to Retain first.'),
     );
-  for (const type of [types.Pod, types.Claim]) {
-    await snapshot.require(type, namespace);
-    if (isUnchecked(snapshot, type, namespace)) throw invalidError(deniedText(`list ${type.resource}`));
-  }
+  for (const type of [types.Pod, types.Claim]) await requireList(snapshot, type, namespace);
   const maps = findNames('ConfigMap', podSpecOf(set));
   const [starters] = await Promise.all([
     findStarters(snapshot, set),
@@ -86,6 +84,16 @@ export async function readStoppableSet(snapshot: Snapshot, wanted: NamedSet): Pr
   for (const { item } of claims) assertUsable(model, set, item);
   const risks = starters.length > 0 ? [{ code: 'must-be-suspended', set: name, starters } as const] : [];
   return { set, replicas, claims, risks };
+}
+
+/** @throws UserError unless the snapshot has all objects of this type in the namespace */
+export async function requireList(
+  snapshot: Snapshot,
+  type: Type,
+  namespace: string | undefined,
+): Promise<void> {
+  await snapshot.require(type, namespace);
+  if (isUnchecked(snapshot, type, namespace)) throw invalidError(deniedText(`list ${type.resource}`));
 }
 
 /** Returns who could start the pods meanwhile. @throws UserError if an operator certainly would */

@@ -55,7 +55,7 @@ export const backupRiskTypes = {
       sentences(
         l10n.t('{0} must be suspended.', namesText(starters, 2)),
         l10n.t(
-          "Kube Sets can't check the suspension. If the pods of {0} start meanwhile, the copy fails.",
+          "Kube Sets can't check the suspension. If the pods of {0} start meanwhile, the copy fails, and a restore leaves them with incomplete data.",
           set,
         ),
       ),
@@ -66,11 +66,11 @@ export const backupRiskTypes = {
     losesData: false,
     message({ contents }) {
       if (contents === 'saved')
-        return l10n.t('The backup has the password, unencrypted. Only you can read its folder.');
+        return l10n.t('The backup has the password, unencrypted, so keep it private.');
       if (contents === 'none')
         return l10n.t('The backup has no password, because Kube Sets knows of none in this data.');
       if (contents === 'absent')
-        return l10n.t('The backup has no password. The data keeps the one that it had then.');
+        return l10n.t('The backup lacks a password of this set. The data keeps the one that it had then.');
       const reason = contents === 'missing' ? l10n.t('Its Secret or key is missing.') : unreadText(contents);
       return sentences(l10n.t('The backup lacks the password, so keep a copy of it.'), reason);
     },

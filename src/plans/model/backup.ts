@@ -23,6 +23,8 @@ export interface BackupOrigin {
 export interface SavedServer {
   readonly container: string;
   readonly image: string;
+  /** False if another image may have written the data, as after an update of a stopped set. */
+  readonly isCertain: boolean;
   readonly isBitnami: boolean;
   readonly storesHostNames: boolean;
   /** The claim template and the path in it, such as `data/pgdata`, if the system is known. */

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { RESTORE_MARK } from '../../state/objects/stopNote.ts';
+import { readStoppingOperation, RESTORE_MARK } from '../../state/objects/stopNote.ts';
 import type { Refusal, Risk } from '../dialog/riskTypes.ts';
 import { isClaim, isPod, type SetItem, type SimulatedObject, types } from '../model/item.ts';
 import { isUnchecked, reclaimPolicyOf, volumeOf } from '../model/model.ts';
@@ -43,17 +43,35 @@ export function* claimsInUse({ steps, model, claimUsers }: Forecast): Iterable<R
 }
 
 /** Refuses to start a pod on half a restore. A drain only moves a pod that somebody else has started. */
-export function startsOnMarkedClaims({ model, steps }: Forecast): Iterable<Refusal> {
-  if (steps.some(({ type }) => type === 'evictPod')) return [];
-  return findMarkedClaims(model.newPods.flatMap((pod) => model.claimsOf(pod)));
+export function* startsOnMarkedClaims({ model, steps, rollouts }: Forecast): Iterable<Refusal> {
+  if (steps.some(({ type }) => type === 'evictPod')) return;
+  const isNew = rollouts.some(({ set }) => !model.original(set));
+  yield* findMarkedClaims(
+    model.newPods.flatMap((pod) => model.claimsOf(pod)),
+    isNew ? l10n.t('Apply its StatefulSet with 0 replicas, and run Restore again.') : undefined,
+  );
+  for (const { set } of rollouts) {
+    const wasRestoring = readStoppingOperation(model.original(set)?.raw ?? {})?.operation === 'restore';
+    const isUnknown = [types.Pod, types.Claim].some((type) => isUnchecked(model.state, type, set.namespace));
+    if (!wasRestoring || !isUnknown || set.raw.spec?.replicas === 0) continue;
+    const message = l10n.t(
+      "The restore of {0} is unfinished, and its claims couldn't be checked. Run Restore again.",
+      set.name,
+    );
+    yield { code: 'restore-unfinished', level: 'refusal', message };
+  }
 }
 
-export function* findMarkedClaims(claims: readonly SimulatedObject[]): Iterable<Refusal> {
+export function* findMarkedClaims(
+  claims: readonly SimulatedObject[],
+  remedy = l10n.t('Run Restore again.'),
+): Iterable<Refusal> {
   const marked = claims.find(({ raw }) => RESTORE_MARK in (raw.metadata?.annotations ?? {}));
   if (!marked) return;
   const message = l10n.t(
-    'The restore of claim {0} is unfinished, so its data may be incomplete. Run Restore again. To use the data anyway, remove the annotation {1} from the claims.',
+    'The restore of claim {0} is unfinished, so its data may be incomplete. {1} To use the data anyway, remove the annotation {2} from the claims.',
     marked.name,
+    remedy,
     RESTORE_MARK,
   );
   yield { code: 'restore-unfinished', level: 'refusal', message };

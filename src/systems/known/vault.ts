@@ -21,9 +21,14 @@ export const vault: SystemDefinition = {
   data: { mayBeCache: true, findDirectories, usualMounts: ['/vault/file', '/vault/data', '/vault/raft'] },
   members: {
     findPeers: true,
-    isVoter: (container) => /(?<![\w-])raft(?![\w-])/.test(joinSettings(container)),
+    isVoter: usesRaft,
+    storeHostNames: usesRaft,
   },
 };
+
+function usesRaft(container: Container): boolean {
+  return /(?<![\w-])raft(?![\w-])/.test(joinSettings(container));
+}
 
 /** The start of a block `storage` or `ha_storage`, with its type, in HCL or JSON. `backend` is older. */
 const STORAGE = /\b(?:ha_)?(?:storage|backend)["\s:=[{]+(\w+)["\s:=[]*\{/g;

@@ -142,6 +142,10 @@ export async function interrupt(
     operation.folder = join(place, 'second');
   }
   await perform(worker, operation);
+  assert.deepEqual(
+    (await readdir(place)).filter((name) => name.startsWith('.')),
+    [],
+  );
   await untilRunning();
   const logOf = (pod: string) => cluster.must(['logs', '-n', namespace, pod]);
   const seen = await Promise.all(

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../../base/errors.ts';
+import { sizeText } from '../../../base/sizeText.ts';
 import {
   type ArchiveContents,
   type ArchiveEntry,
@@ -11,13 +11,11 @@ import {
   TAR_BLOCK,
   verifyArchive,
 } from '../../../operations/backup/archiveContents.worker.ts';
-import { sizeText } from '../../../base/sizeText.ts';
+import { invalidError } from '../../../plans/model/errors.ts';
 import { collect, contains, withLength } from '../remoteFiles.worker.ts';
 import { type Access, MAX_SILENCE, runScript, type ScriptOptions } from '../runScript.worker.ts';
 import { counted, type OnProgress, withLocalErrors } from '../transfers.worker.ts';
 import { archiveScripts } from './archiveScripts.ts';
-
-export { ARCHIVE_PROBE } from './archiveScripts.ts';
 
 /** A slow volume stores this many bytes per ms. */
 const SLOWEST_WRITE = 2_000;
@@ -33,7 +31,7 @@ export function saveVolume(
   return withLocalErrors(async () => {
     const { usedBytes, tarBytes, entries, highestId } = await measureVolume(access);
     if (highestId > MAX_BUSYBOX_ID && !(await output(access, archiveScripts.tarVersion, {})).includes('GNU'))
-      throw refusal(
+      throw invalidError(
         l10n.t("BusyBox's tar can't store the user or group ID {0}.", highestId),
         l10n.t('Set kubesets.debugImage to an image with GNU tar, such as debian:stable-slim.'),
       );
@@ -49,7 +47,7 @@ export function saveVolume(
     try {
       const { sha256, contents } = await scanArchive(file, stored(), { onUnpacked });
       if (contents.entries !== entries)
-        throw refusal(
+        throw invalidError(
           l10n.t('The files changed during the backup.'),
           l10n.t('Stop whatever writes to the volume, and try again.'),
         );
@@ -98,7 +96,7 @@ const numbers = (line = ''): number[] => line.split(' ').map(Number);
 
 /** Returns the pod's user, the state of the file system, and the folders that a restore doesn't delete. */
 async function survey(access: Access, keptFolders: readonly string[]) {
-  const paths = [...new Set(['.', ...keptFolders.flatMap(withParents)])];
+  const paths = ['.', ...keptFolders.map((folder) => `./${folder}`)];
   const text = await output(access, archiveScripts.survey, { args: paths });
   const [user, groups, options = '', space, ...lines] = text.split('\n');
   const uid = Number(user);
@@ -128,12 +126,6 @@ async function survey(access: Access, keptFolders: readonly string[]) {
 
 type Survey = Awaited<ReturnType<typeof survey>>;
 
-/** Turns `a/b` into `./a` and `./a/b`. */
-function withParents(folder: string): string[] {
-  const parts = folder.split('/').filter((part) => part !== '' && part !== '.');
-  return parts.map((_, index) => ['.', ...parts.slice(0, index + 1)].join('/'));
-}
-
 /** Changes nothing. @throws UserError if {@link restoreVolume} would fail for lack of space or permissions */
 export async function assertRestorable(
   access: Access,
@@ -142,76 +134,83 @@ export async function assertRestorable(
 ): Promise<void> {
   const volume = await survey(access, keptFolders);
   if (volume.isReadOnly)
-    throw refusal(l10n.t('The volume is read-only.'), l10n.t('Check its storage and its mount options.'));
+    throw invalidError(
+      l10n.t('The volume is read-only.'),
+      l10n.t('Check its storage and its mount options.'),
+    );
   if (volume.uid !== 0) await assertPermitted(access, volume, contents);
   const { usedBytes, inodes } = await measureVolume(access);
   const [room, maxEntries] = [volume.freeBytes + usedBytes, volume.freeInodes + inodes];
   const expand = l10n.t('Expand the claim, or restore to a StatefulSet with larger claims.');
   if (contents.neededBytes > room) {
     const sizes = [sizeText(contents.neededBytes), sizeText(room)];
-    throw refusal(l10n.t("The files don't fit: they need {0}, and the volume holds {1}.", ...sizes), expand);
+    throw invalidError(
+      l10n.t("The files don't fit: they need {0}, and the volume holds {1}.", ...sizes),
+      expand,
+    );
   }
   if (contents.entries > maxEntries) {
     const counts = [contents.entries, maxEntries];
-    throw refusal(l10n.t('Too many files: the backup has {0}, and the volume holds {1}.', ...counts), expand);
+    throw invalidError(
+      l10n.t('Too many files: the backup has {0}, and the volume holds {1}.', ...counts),
+      expand,
+    );
   }
 }
 
 async function assertPermitted(access: Access, volume: Survey, { owners }: ArchiveContents): Promise<void> {
   const { uid, groups, untouched, stayingArgs } = volume;
   const remedy = l10n.t(
-    'Restore in a namespace that allows pods to run as root, or to a StatefulSet with a new claim and the same user and fsGroup as the original.',
+    'Restore to a StatefulSet with new claims, and the same user and fsGroup as the original.',
   );
   const foreign = owners.find((owner) => owner.uid !== uid || !groups.includes(owner.gid));
   if (foreign) {
     const owner = `${foreign.uid}:${foreign.gid}`;
-    throw refusal(l10n.t("User {0} can't give files their owner {1}.", uid, owner), remedy);
+    throw invalidError(l10n.t("User {0} can't give files their owner {1}.", uid, owner), remedy);
   }
   const closed = untouched.find(({ isWritable }) => !isWritable);
   if (closed) {
     const path = closed.path.slice(1) || '/';
-    throw refusal(l10n.t("User {0} can't write to {1} in the volume.", uid, path), remedy);
+    throw invalidError(l10n.t("User {0} can't write to {1} in the volume.", uid, path), remedy);
   }
   const found = await output(access, archiveScripts.undeletable, { args: stayingArgs, maxSilence: Infinity });
   if (found !== '')
-    throw refusal(l10n.t("User {0} can't delete {1} in the volume.", uid, found.slice(1, -1)), remedy);
-}
-
-function refusal(message: string, remedy: string): UserError {
-  return new UserError({ code: 'invalid', message, remedy });
+    throw invalidError(l10n.t("User {0} can't delete {1} in the volume.", uid, found.slice(1, -1)), remedy);
 }
 
 /**
  * Checks an archive, and replaces everything in a volume with it, except for lost+found. If the top folder or
- * one of `keptFolders` belongs to root, only its contents are replaced.
+ * one of `keptFolders`, which include their parents, belongs to root, only its contents are replaced.
  */
 export async function restoreVolume(
   access: Access,
   { file, sha256, bytes }: { readonly file: string; readonly sha256: string; readonly bytes: number },
   keptFolders: readonly string[],
   onProgress: OnProgress,
+  beforeDeletion: () => Promise<unknown>,
 ): Promise<void> {
-  const { uid, untouched, stayingArgs } = await survey(access, keptFolders);
-  const unfinished: ArchiveEntry[] = [];
+  const special: ArchiveEntry[] = [];
+  const folders = new Set(keptFolders);
   const onEntry = (entry: ArchiveEntry): void => {
-    const path = entry.path === '' ? '.' : `./${readablePath(entry.path)}`;
     const isFolder = entry.type === 'directory';
-    if (!isFolder && untouched.some((folder) => contains(path, folder.path)))
-      throw refusal(
-        l10n.t('{0} is a folder in the volume, but not in the backup.', path.slice(1)),
-        l10n.t('Restore to a StatefulSet with the same subPath mounts as the original.'),
-      );
-    if (untouched.some((folder) => folder.path === path)) return;
-    if (isFolder || entry.type === 'symlink' || entry.mode > 0o777) unfinished.push(entry);
+    // The kubelet creates a folder for a `subPath` that is meant to be a file.
+    if (!isFolder) folders.delete(readablePath(entry.path));
+    if (isFolder || entry.type === 'symlink' || entry.mode > 0o777) special.push(entry);
   };
   const { neededBytes } = await verifyArchive(file, sha256, access.signal, { onEntry });
+  const { uid, untouched, stayingArgs } = await survey(access, [...folders]);
+  const unfinished = special.filter((entry) => {
+    const path = entry.path === '' ? '.' : `./${readablePath(entry.path)}`;
+    return !untouched.some((folder) => folder.path === path);
+  });
   await access.recheck?.();
   access.signal.throwIfAborted();
+  await beforeDeletion();
   await output(access, archiveScripts.empty, { args: stayingArgs, maxSilence: Infinity });
 
   async function* input(): AsyncGenerator<Uint8Array> {
-    const folders = unfinished.filter(({ type }) => type === 'directory');
-    yield* steps('mkdir', folders, () => '-');
+    const newFolders = unfinished.filter(({ type }) => type === 'directory');
+    yield* steps('mkdir', newFolders, () => '-');
     yield Buffer.from(`extract ${sha256} ${bytes}\n`);
     yield* counted(withLength(createReadStream(file), bytes, file), onProgress, bytes);
     yield* attributeSteps(unfinished, uid);

@@ -1,20 +1,20 @@
 import { randomUUID } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
 import { formatDuration } from '../../../base/duration.ts';
-import { hasCode, UserError } from '../../../base/errors.ts';
+import { UserError } from '../../../base/errors.ts';
 import { sizeText } from '../../../base/sizeText.ts';
 import { inspectArchive } from '../../../operations/backup/archiveContents.worker.ts';
 import { archivePath, NewBackup, readBackup } from '../../../operations/backup/backupFolder.worker.ts';
+import { sentences } from '../../../plans/dialog/riskType.ts';
 import type { SavedClaim } from '../../../plans/model/backup.ts';
-import type { BackUpStep, CopyStep, RestoreStep } from '../../../plans/steps/helpers/copySteps.ts';
-import { patchSame, readSame } from '../../../plans/steps/helpers/requests.worker.ts';
-import { RESTORE_MARK } from '../../../state/objects/stopNote.ts';
+import { conflictError } from '../../../plans/model/errors.ts';
+import type { BackUpStep, RestoreStep } from '../../../plans/steps/helpers/copySteps.ts';
 import type { Session } from '../../../state/session/session.ts';
 import type { Access } from '../runScript.worker.ts';
 import { type OnProgress, withLocalErrors } from '../transfers.worker.ts';
 import { assertRestorable, restoreVolume, saveVolume } from './archive.worker.ts';
 import { StoppedSet } from './stoppedSet.worker.ts';
-import { preparePods, type Run, withVolume } from './temporaryPods.worker.ts';
+import { preparePods, type Run, untilClaimsAreFree, withVolume } from './temporaryPods.worker.ts';
 
 const PROGRESS_INTERVAL = 500;
 /** An earlier estimate of the time left would jump. In ms. */
@@ -41,24 +41,20 @@ export async function checkBackup(
 
 /** Saves the claims of a set, and starts it again, also after a failure or a cancellation. */
 export async function backUp(run: Run, session: Session, step: BackUpStep): Promise<void> {
-  const backup = new NewBackup(step.folder);
+  const backup = new NewBackup(step.folder, step.object.uid ?? '');
   await withLocalErrors(() => backup.create());
   try {
-    await preparePods(run, step);
-    await whileRecorded(run, session, step, async (set) => {
-      try {
-        const killedPods = await set.stop('backup', run.signal, run.report);
-        const createdAt = new Date(run.client.clock.date()).toISOString();
-        const claims: SavedClaim[] = [];
-        for (const claim of step.claims) claims.push(await saveClaim(run, claim, backup.folder));
-        // Otherwise, the claims could be from different moments.
-        await set.assertStopped(run.signal);
-        await withLocalErrors(() =>
-          backup.complete({ createdAt, ...step.description, claims, killedPods }, step.passwords),
-        );
-      } finally {
-        await set.start();
-      }
+    await whileStopped(run, session, step, async (set, killedPods) => {
+      if (await set.hasMarks()) throw conflictError(l10n.t('A restore has begun meanwhile.'));
+      await withLocalErrors(() => backup.removeLeftovers());
+      const createdAt = new Date(run.client.clock.date()).toISOString();
+      const claims: SavedClaim[] = [];
+      for (const claim of step.claims) claims.push(await saveClaim(run, claim, backup.folder));
+      // Otherwise, the claims could be from different moments.
+      await set.assertStopped(run.signal);
+      await withLocalErrors(() =>
+        backup.complete({ createdAt, ...step.description, claims, killedPods }, step.passwords),
+      );
     });
   } finally {
     await withLocalErrors(() => backup.discard());
@@ -81,21 +77,9 @@ async function saveClaim(run: Run, claim: BackUpStep['claims'][number], folder: 
 
 /** Replaces the data of a set. After a failure, the set starts only if none of its claims is marked. */
 export async function restore(run: Run, session: Session, step: RestoreStep): Promise<void> {
-  const { client, signal } = run;
-  await preparePods(run, step);
-  await whileRecorded(run, session, step, async (set) => {
-    try {
-      await set.stop('restore', signal, run.report);
-      await replaceData(run, set, step);
-      await set.assertStopped(signal);
-      for (const { object, patch } of step.secrets) await patchSame(client, object, () => patch);
-      await setMarks(run, step, null);
-    } catch (error) {
-      if (await mayBeMarked(run, step)) throw unfinishedError(step, error);
-      await set.start();
-      throw error;
-    }
-    await set.start();
+  await whileStopped(run, session, step, async (set) => {
+    await replaceData(run, set, step);
+    await set.finishRestore(step.secrets);
   });
 }
 
@@ -115,49 +99,60 @@ async function replaceData(run: Run, set: StoppedSet, step: RestoreStep): Promis
   for (const claim of others) await withVolume(run, claim, (access) => check(claim, access));
   for (const claim of step.claims) {
     await withVolume(run, claim, async (access) => {
-      await set.assertStopped(run.signal);
-      if (claim === first) {
-        await check(claim, access);
-        await setMarks(run, step, new Date(run.client.clock.date()).toISOString());
-      }
+      if (claim === first) await check(claim, access);
+      const beforeDeletion = () => (claim === first ? set.mark() : set.assertStopped(run.signal));
       const onProgress = progressOf(run, claim.object.name);
-      await withLocalErrors(() => restoreVolume(access, archiveOf(claim), claim.keptFolders, onProgress));
+      await withLocalErrors(() =>
+        restoreVolume(access, archiveOf(claim), claim.keptFolders, onProgress, beforeDeletion),
+      );
     });
   }
 }
 
-async function setMarks({ client }: Run, { claims }: RestoreStep, value: string | null): Promise<void> {
-  for (const { object } of claims)
-    await patchSame(client, object, () => ({ metadata: { annotations: { [RESTORE_MARK]: value } } }));
-}
+/** The UIDs of the sets that this window is copying. */
+const busySets = new Set<string | undefined>();
 
-/** Also finds the marks of an earlier run. A claim that can't be read counts as marked. */
-async function mayBeMarked({ client }: Run, { claims }: RestoreStep): Promise<boolean> {
-  const results = await Promise.allSettled(claims.map(({ object }) => readSame(client, object, undefined)));
-  return results.some(
-    (result) => result.status === 'rejected' || RESTORE_MARK in (result.value.metadata?.annotations ?? {}),
-  );
-}
-
-function unfinishedError({ object }: RestoreStep, error: unknown): unknown {
-  if (!(error instanceof UserError) || hasCode(error, 'cancelled')) return error;
-  const remedy = l10n.t(
-    "{0} isn't started, because its data may be incomplete. Run Restore again.",
-    object.name,
-  );
-  return new UserError({ code: error.code, message: error.message, remedy }, { cause: error });
-}
-
-/** Lets the set's row tell this run from an interrupted one. */
-async function whileRecorded(
-  { client }: Run,
+/** Stops a set around `work`, and starts it again unless one of its claims is marked. */
+async function whileStopped(
+  run: Run,
   { store }: Session,
-  step: CopyStep,
-  work: (set: StoppedSet) => Promise<void>,
+  step: BackUpStep | RestoreStep,
+  work: (set: StoppedSet, killedPods: readonly string[]) => Promise<void>,
 ): Promise<void> {
+  const { name, uid } = step.object;
+  if (busySets.has(uid))
+    throw conflictError(l10n.t('A backup or restore of {0} is running.', name), l10n.t('Wait for its end.'));
   const id = randomUUID().slice(0, 8);
+  const set = new StoppedSet(run.client, step, id);
+  const stopAndWork = async (): Promise<void> => {
+    await preparePods(run, step);
+    const killedPods = await set.stop(step.type === 'backUp' ? 'backup' : 'restore', run.signal, run.report);
+    // The run of another window may still be writing. It ends when it sees this one's note.
+    await untilClaimsAreFree(run, step);
+    await work(set, killedPods);
+  };
+  busySets.add(uid);
+  // It lets the set's row tell this run from an interrupted one.
   const mark = store.markRunning(id);
-  await work(new StoppedSet(client, step, id)).finally(() => mark.dispose());
+  try {
+    const [result] = await Promise.allSettled([stopAndWork()]);
+    const failure: unknown = result.status === 'rejected' ? result.reason : undefined;
+    if (!(await set.start())) throw unfinishedError(name, failure);
+    if (result.status === 'rejected') throw result.reason;
+  } finally {
+    mark.dispose();
+    busySets.delete(uid);
+  }
+}
+
+/** Even a cancellation needs this message. */
+function unfinishedError(set: string, failure: unknown): unknown {
+  if (failure !== undefined && !(failure instanceof UserError)) return failure;
+  const message = sentences(
+    failure?.code !== 'cancelled' && failure?.message,
+    l10n.t("{0} isn't started, because its restore is unfinished.", set),
+  );
+  return conflictError(message, l10n.t('Run Restore again.'));
 }
 
 function progressOf({ client: { clock }, report }: Run, claim: string): OnProgress {

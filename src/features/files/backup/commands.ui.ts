@@ -55,7 +55,7 @@ export async function backUpSet(deps: Deps, arg?: unknown): Promise<void> {
   void notify(killedPods.length > 0 ? 'warning' : 'information', message);
 }
 
-/** *Restore…* replaces the data of a StatefulSet with a backup, and gives its Secret the backup's password. */
+/** *Restore…* replaces the data of a StatefulSet with a backup, and gives its Secret that password. */
 export async function restoreSet(deps: Deps, arg?: unknown): Promise<void> {
   const { worker, settings } = deps;
   const set = await selectedSet(worker, arg, vscode.l10n.t('Restore'), 'StatefulSet');

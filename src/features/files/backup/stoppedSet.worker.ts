@@ -1,29 +1,39 @@
 import type { V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { hasCode, UserError } from '../../../base/errors.ts';
-import { poll } from '../../../base/waiting.ts';
-import { listAll } from '../../../kube/api/list.ts';
-import { apiPath } from '../../../kube/api/paths.ts';
+import { delay, poll } from '../../../base/waiting.ts';
+import type { Api } from '../../../kube/api/api.ts';
+import { repeating } from '../../../kube/api/failedReads.ts';
 import type { Json } from '../../../kube/api/types.ts';
-import type { Client } from '../../../kube/client.ts';
 import { namesText } from '../../../plans/model/changeText.ts';
 import { conflictError } from '../../../plans/model/errors.ts';
 import type { AnySet } from '../../../plans/model/item.ts';
 import type { StepObject } from '../../../plans/model/refs.ts';
-import type { CopyStep } from '../../../plans/steps/helpers/copySteps.ts';
 import { deletePod } from '../../../plans/steps/deletePod.worker.ts';
-import { patchSame, readSame, untilObserved } from '../../../plans/steps/helpers/requests.worker.ts';
-import { formatNote, readNote, readStoppingOperation, STOP_NOTE } from '../../../state/objects/stopNote.ts';
+import type { CopyStep, RestoreStep } from '../../../plans/steps/helpers/copySteps.ts';
+import {
+  listPodsOf,
+  patchSame,
+  readSame,
+  untilObserved,
+} from '../../../plans/steps/helpers/requests.worker.ts';
+import {
+  formatNote,
+  readNote,
+  readStoppingOperation,
+  RESTORE_MARK,
+  STOP_NOTE,
+} from '../../../state/objects/stopNote.ts';
 
 const POLL_MS = 300;
-/** How long (ms) to keep trying to start a set while the server can't be reached. */
-const START_TIMEOUT = 60_000;
+/** How long (ms) to keep trying the last writes while the server can't be reached. */
+const OUTAGE = 60_000;
 /** The exit code after SIGKILL. */
 const KILLED = 137;
 
 /** A set that one run of Back Up or Restore stops. Its note lets a later run take over. */
 export class StoppedSet {
-  readonly #client: Client;
+  readonly #client: Api;
   readonly #step: CopyStep;
   /** The set, at any generation. */
   readonly #object: StepObject;
@@ -31,16 +41,16 @@ export class StoppedSet {
   /** The set right after the stop. */
   #generation: number | undefined;
 
-  constructor(client: Client, step: CopyStep, run: string) {
-    this.#client = client;
+  constructor(client: Api, step: CopyStep, run: string) {
+    this.#client = repeating(client);
     this.#step = step;
     this.#object = { ...step.object, generation: undefined };
     this.#run = run;
   }
 
   /**
-   * Scales the set to 0, and waits until all its pods are gone. Returns those that were killed. The note comes
-   * first, so that no interruption can lose the count.
+   * Scales the set to 0, and waits until all its pods are gone. Returns those that were killed. The note
+   * comes first, so that no interruption can lose the count.
    */
   async stop(
     operation: 'backup' | 'restore',
@@ -63,7 +73,12 @@ export class StoppedSet {
     await untilObserved(this.#client, object, signal);
     const killed = new Set<string>();
     const check = async (): Promise<boolean> => {
-      const pods = await this.#listPods(await this.assertStopped(signal), signal);
+      const pods = await listPodsOf(
+        this.#client,
+        await this.assertStopped(signal),
+        signal,
+        (pod) => pod as Json<V1Pod>,
+      );
       for (const pod of pods) {
         if (isKilled(pod, this.#client.clock.date())) killed.add(pod.metadata?.name ?? '');
         if (blocksScaleDown(pod)) await this.#delete(pod, signal);
@@ -86,27 +101,70 @@ export class StoppedSet {
     );
   }
 
+  /** Returns whether one of the claims has half a restore, perhaps from another run. */
+  async hasMarks(): Promise<boolean> {
+    const claims = await Promise.all(
+      this.#step.claims.map(({ object }) => readSame(this.#client, object, undefined)),
+    );
+    return claims.some(({ metadata }) => RESTORE_MARK in (metadata?.annotations ?? {}));
+  }
+
+  /** Marks all claims with the time. */
+  async mark(): Promise<void> {
+    await this.assertStopped();
+    await this.#setMarks(new Date(this.#client.clock.date()).toISOString());
+  }
+
+  /** Writes the passwords, and only then removes the marks. */
+  async finishRestore(secrets: RestoreStep['secrets']): Promise<void> {
+    await this.#despiteOutage(async () => {
+      await this.assertStopped();
+      for (const { object, patch } of secrets) await patchSame(this.#client, object, () => patch);
+      await this.#setMarks(null);
+    });
+  }
+
+  async #setMarks(value: string | null): Promise<void> {
+    for (const { object } of this.#step.claims)
+      await patchSame(this.#client, object, () => ({ metadata: { annotations: { [RESTORE_MARK]: value } } }));
+  }
+
   /**
    * Gives the set its count again, unless somebody else has taken over, and removes the record of this run.
-   * @throws UserError if the set stays stopped
+   * @returns false if a claim is marked. The set and its note then stay as they are.
+   * @throws UserError if the set may still be stopped
    */
-  async start(): Promise<void> {
-    if (this.#generation === undefined) return;
-    let failure: UserError | undefined;
-    const hasStarted = async (): Promise<boolean> => {
-      try {
+  async start(): Promise<boolean> {
+    if (this.#generation === undefined) return true;
+    try {
+      return await this.#despiteOutage(async () => {
+        if (await this.hasMarks()) return false;
         await this.#tryToStart();
         return true;
-      } catch (error) {
-        if (!(error instanceof UserError)) throw error;
-        failure = error;
-        if (hasCode(error, 'unreachable', 'timeout', 'server', 'busy')) return false;
-        throw this.#stillStopped(error);
-      }
-    };
+      });
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      throw new UserError({
+        code: error.code,
+        message: l10n.t("Couldn't start {0} again: {1}", this.#object.name, error.message),
+        remedy: l10n.t('Run the command again, or scale it to {0}.', this.#step.replicas),
+      });
+    }
+  }
+
+  /** Repeats work that can safely run twice. */
+  async #despiteOutage<T>(work: () => Promise<T>): Promise<T> {
     const { clock } = this.#client;
-    if (!(await poll(hasStarted, { clock, interval: 2_000, timeout: START_TIMEOUT })) && failure)
-      throw this.#stillStopped(failure);
+    const deadline = clock.now() + OUTAGE;
+    for (;;) {
+      try {
+        return await work();
+      } catch (error) {
+        if (!hasCode(error, 'unreachable', 'timeout', 'server', 'busy') || clock.now() > deadline)
+          throw error;
+        await delay(clock, 2_000);
+      }
+    }
   }
 
   async #tryToStart(): Promise<void> {
@@ -126,31 +184,8 @@ export class StoppedSet {
     await patchSame(this.#client, this.#object, withoutRun, { readsAll: true });
   }
 
-  #stillStopped(error: UserError): UserError {
-    const { name } = this.#object;
-    const message = l10n.t("Couldn't start {0} again: {1}", name, error.message);
-    return new UserError({
-      code: error.code,
-      message,
-      remedy: l10n.t('Scale it to {0}.', this.#step.replicas),
-    });
-  }
-
   async #scale(object: StepObject, replicas: number): Promise<void> {
     await patchSame(this.#client, object, () => ({ spec: { replicas } }), { subresource: 'scale' });
-  }
-
-  async #listPods({ spec }: AnySet, signal: AbortSignal): Promise<readonly Json<V1Pod>[]> {
-    const { namespace, uid } = this.#object;
-    const labels = Object.entries(spec?.selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
-    const { objects } = await listAll({
-      client: this.#client,
-      path: apiPath('v1', 'pods', { namespace }),
-      query: { labelSelector: labels.join() },
-      signal,
-      trim: (pod) => pod as Json<V1Pod>,
-    });
-    return objects.filter(({ metadata }) => metadata?.ownerReferences?.some((owner) => owner.uid === uid));
   }
 
   async #delete(

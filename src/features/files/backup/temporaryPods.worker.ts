@@ -39,8 +39,17 @@ const LEFTOVER_MS = (LEASE_SECONDS + 20) * 1000;
  * Checks what can be known about the temporary pods while the set still runs.
  * @throws UserError if their image doesn't work, or another window has a claim open
  */
-export async function preparePods(run: Run, { claims, object, canTryPod }: CopyStep): Promise<void> {
-  const { client, signal, report } = run;
+export async function preparePods(run: Run, step: CopyStep): Promise<void> {
+  await untilClaimsAreFree(run, step);
+  const [first] = step.claims;
+  if (first && step.canTryPod) await tryPod(run, step.object.namespace ?? '', first.pod);
+}
+
+/** @throws UserError if the temporary pod of another window keeps a claim open */
+export async function untilClaimsAreFree(
+  { client, signal, report }: Run,
+  { claims, object }: CopyStep,
+): Promise<void> {
   const { namespace = '' } = object;
   const names = new Set(claims.map((claim) => claim.object.name));
   let other: string | undefined;
@@ -53,11 +62,9 @@ export async function preparePods(run: Run, { claims, object, canTryPod }: CopyS
   };
   if (!(await poll(isFree, { clock: client.clock, interval: 1_000, timeout: LEFTOVER_MS, signal })))
     throw conflictError(
-      l10n.t('The temporary pod {0} has a claim of {1} open. Nothing was changed.', other ?? '', object.name),
+      l10n.t('The temporary pod {0} has a claim of {1} open.', other ?? '', object.name),
       l10n.t('Run Close Volume in the window that browses it, or wait for its backup.'),
     );
-  const [first] = claims;
-  if (first && canTryPod) await tryPod(run, namespace, first.pod);
 }
 
 /** Starts the pod without its claim, and looks for the tools. */
@@ -92,13 +99,9 @@ async function tryPod(
     if (isUnschedulable(pod)) return;
     const reason = startFailure(pod);
     if (reason !== undefined) throw failure(reason);
-    const target = {
-      pod: { namespace, name: pod.metadata?.name ?? '' },
-      container: spec?.containers?.[0]?.name ?? '',
-    };
     const { status, output, errors } = await runProgram(
       client,
-      target,
+      shellOf(pod),
       ['/bin/sh', '-c', ARCHIVE_PROBE],
       signal,
     );
@@ -110,6 +113,10 @@ async function tryPod(
       ifExists(client.json({ method: 'DELETE', path, body: { propagationPolicy: 'Background' } })),
     );
   }
+}
+
+function shellOf({ metadata: { namespace = '', name = '' } = {}, spec }: V1Pod) {
+  return { pod: { namespace, name }, container: spec?.containers[0]?.name ?? '' };
 }
 
 function startFailure({ status }: V1Pod): string | undefined {

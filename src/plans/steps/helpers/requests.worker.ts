@@ -9,7 +9,7 @@ import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { SetRef } from '../../../state/objects/refs.ts';
 import { diff } from '../../model/diff.ts';
 import { changedError, missingError } from '../../model/errors.ts';
-import { type AnySet, controllerOf, createItem, groupOf, type PodItem, types } from '../../model/item.ts';
+import { type AnySet, createItem, groupOf, type PodItem, types } from '../../model/item.ts';
 import { difference, merged, stableContent } from '../../model/mergePatch.ts';
 import type { StepObject } from '../../model/refs.ts';
 import { isAvailable } from '../../model/sets.ts';
@@ -49,20 +49,31 @@ export function readSet(client: Api, set: SetRef, signal?: AbortSignal): Promise
 /** Returns the names of a set's pods that are ready, and aren't terminating. */
 export async function listReadyPods(
   client: Api,
-  { metadata: { namespace, uid } = {}, spec = {} }: AnySet,
+  set: AnySet,
   signal: AbortSignal,
 ): Promise<ReadonlySet<string>> {
+  const pods = await listPodsOf(client, set, signal, (raw) => createItem(types.Pod, raw) as PodItem);
+  return new Set(pods.filter(isAvailable).map((pod) => pod.name));
+}
+
+/** Returns what `trim` keeps of each pod that a set controls. */
+export async function listPodsOf<T>(
+  client: Api,
+  { metadata: { namespace, uid } = {}, spec = {} }: AnySet,
+  signal: AbortSignal,
+  trim: (pod: RawObject) => T,
+): Promise<readonly T[]> {
   const labels = Object.entries(spec.selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
+  const isOwn = ({ metadata }: RawObject): boolean =>
+    metadata?.ownerReferences?.some((owner) => owner.controller && owner.uid === uid) === true;
   const { objects } = await listAll({
     client,
     path: apiPath('v1', 'pods', { namespace }),
     query: { labelSelector: labels.join() },
     signal,
-    trim: (raw) => createItem(types.Pod, raw as RawObject) as PodItem,
+    trim: (raw) => (isOwn(raw as RawObject) ? [trim(raw as RawObject)] : []),
   });
-  return new Set(
-    objects.filter((pod) => isAvailable(pod) && controllerOf(pod)?.uid === uid).map((pod) => pod.name),
-  );
+  return objects.flat(1) as readonly T[];
 }
 
 /** Creates an object, and returns the server's response. */

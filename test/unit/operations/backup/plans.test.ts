@@ -9,7 +9,16 @@ import { dialogText, dialogTitle, isDangerous } from '../../../../src/plans/dial
 import { findRefusal, planText } from '../../../../src/plans/dialog/planText.ts';
 import type { Plan } from '../../../../src/plans/plan.ts';
 import type { RestoreStep } from '../../../../src/plans/steps/helpers/copySteps.ts';
-import { addClaim, apiError, db, type FakeApi, podUsing, ref, terminating } from '../../plans/fakeApi.ts';
+import {
+  addClaim,
+  apiError,
+  db,
+  type FakeApi,
+  ownedBy,
+  podUsing,
+  ref,
+  terminating,
+} from '../../plans/fakeApi.ts';
 import {
   backingUp,
   backUpStep,
@@ -25,7 +34,7 @@ import {
 const textOf = (plan: Plan): string => [dialogTitle('Go on?', plan), ...dialogText(plan)].join(' ');
 const codesOf = ({ risks }: Plan) => risks.map(({ code }) => code);
 const secretsOf = ({ steps }: Plan) =>
-  (steps[0] as RestoreStep).secrets.map(({ object, patch }) => [object.name, patch]);
+  (steps[0] as unknown as RestoreStep).secrets.map(({ object, patch }) => [object.name, patch]);
 const changeSet = (patch: object) => (api: FakeApi) => api.put('StatefulSet', 'db', patch);
 const changeClaim = (patch: object) => (api: FakeApi) => api.put('Claim', 'data-db-1', patch);
 const marked = { metadata: { annotations: { 'kubesets/restoring': 'x' } } };
@@ -108,6 +117,22 @@ describe('Back Up', () => {
     assert.deepEqual((await backUpStep(database())).passwords, { POSTGRES_PASSWORD: 'first-secret' });
   });
 
+  it("has the other passwords of the system and the generated ones, but no other program's", async () => {
+    const env = ['POSTGRES_PASSWORD', 'POSTGRES_REPLICATION_PASSWORD', 'SMTP_PASSWORD'].flatMap(
+      (variable) => passwordFrom('login', variable).env,
+    );
+    const api = database(postgres({ env: [...env, ...passwordFrom('generated', 'READER').env] }));
+    api.put('Secret', 'generated', withPassword('other'));
+    api.put('StatefulSet', 'db', { metadata: { annotations: { 'kubesets/generate-secret': 'generated' } } });
+    const { passwords } = await backUpStep(api);
+    assert.deepEqual(Object.keys(passwords), [
+      'POSTGRES_PASSWORD',
+      'POSTGRES_REPLICATION_PASSWORD',
+      'READER',
+    ]);
+    assert.match(textOf(await api.plan(restoring(await fakeBackup()))), /lacks a password of this set/);
+  });
+
   it('saves retained claims, too, and none of a set with a similar name', async () => {
     const api = database();
     for (const name of ['data-db-10', 'data-db-2', 'data-db-old-0']) addClaim(api, name);
@@ -145,11 +170,18 @@ describe('Back Up', () => {
 
   it('writes a private folder that Git ignores, and names it when it is complete', async () => {
     const folder = newFolder();
-    const backup = new NewBackup(folder);
+    const backup = new NewBackup(folder, 'db');
     await backup.create();
     assert.equal(fs.readFileSync(join(backup.folder, '.gitignore'), 'utf8'), '*\n');
     assert.equal(fs.existsSync(folder), false);
-    await backup.discard();
+    const [next, ofAnother] = [new NewBackup(`${folder}-2`, 'db'), new NewBackup(`${folder}-3`, 'other')];
+    await Promise.all([next.create(), ofAnother.create()]);
+    await next.removeLeftovers();
+    assert.deepEqual(
+      [backup, next, ofAnother].map((one) => fs.existsSync(one.folder)),
+      [false, true, true],
+    );
+    await Promise.all([next.discard(), ofAnother.discard()]);
     assert.deepEqual(fs.readdirSync(dirname(folder)), []);
 
     const complete = await fakeBackup();
@@ -231,6 +263,27 @@ describe('Restore', () => {
     assert.ok((await codes(variable('PGDATA', '/var/lib/postgresql/x'))).includes('other-directory'));
   });
 
+  it("says so if it is unknown which image has written a stopped set's data", async () => {
+    const api = database();
+    api.put('StatefulSet', 'db', { spec: { ...postgres({ image: 'postgres:19.0' }), replicas: 0 } });
+    const data = { spec: api.get('StatefulSet', 'db')?.spec };
+    api.put('Revision', 'db-b', ownedBy('StatefulSet', 'db'), { revision: 2, data });
+    api.put('StatefulSet', 'db', { status: { currentRevision: 'db-b', updateRevision: 'db-b' } });
+    for (const name of ['db-0', 'db-1']) api.remove('Pod', name);
+    assert.ok(codesOf(await api.plan(restoring(await fakeBackup(api)))).includes('unchecked-version'));
+  });
+
+  it('refuses a primary whose replicas are in another set, and an unknown list of sets', async () => {
+    const redis = (...args: string[]) =>
+      postgres({ image: 'redis:8.2.1', args, env: [], volumeMounts: [{ name: 'data', mountPath: '/data' }] });
+    const api = database(redis());
+    const folder = await fakeBackup(api);
+    api.put('StatefulSet', 'copy', { spec: redis('--replicaof', 'db-0.db', '6379') });
+    await assert.rejects(api.plan(restoring(folder)), /forms one cluster with copy/);
+    api.failLists('StatefulSet', 403);
+    await assert.rejects(api.plan(restoring(folder)), /list statefulsets/);
+  });
+
   it('refuses other host names for a system that stores them', async () => {
     const folder = await fakeBackup(database(replicaSet));
     assert.equal(findRefusal(await database(replicaSet).plan(restoring(folder))), undefined);
@@ -272,6 +325,17 @@ describe("the backup's password", () => {
     await assert.rejects(refused, /StatefulSet audit also reads Secret other/);
   });
 
+  it('is refused if two passwords would share a key, even if one is there already', async () => {
+    const reading = (other: string) =>
+      postgres({ env: [...passwordFrom('login').env, ...passwordFrom(other, 'POSTGRES_X_PASSWORD').env] });
+    const source = database(reading('other'));
+    source.put('Secret', 'other', withPassword('second-secret'));
+    await assert.rejects(
+      database(reading('login')).plan(restoring(await fakeBackup(source))),
+      /two passwords/,
+    );
+  });
+
   const owners = [{ apiVersion: 'external-secrets.io/v1', kind: 'ExternalSecret', name: 'vault', uid: 'x' }];
   const unwritten = [
     ['a managed Secret', { metadata: { ownerReferences: owners } }, /belongs to ExternalSecret vault/],
@@ -301,6 +365,16 @@ describe('a claim with half a restore', () => {
     assert.equal(await refusalOf(halfRestored(), scaling), 'restore-unfinished');
     assert.equal(await refusalOf(halfRestored(), backingUp), 'restore-unfinished');
     assert.equal(await refusalOf(halfRestored(), restoring(await fakeBackup())), undefined);
+  });
+
+  it("isn't started if the claims or pods can't be listed", async () => {
+    for (const type of ['Claim', 'Pod'] as const) {
+      const api = halfRestored();
+      const note = 'generation=1,uid=db,operation=restore,restart=2,run=x';
+      api.put('StatefulSet', 'db', { metadata: { annotations: { 'kubesets/stopped': note } } });
+      api.failLists(type, 403);
+      assert.equal(await refusalOf(api, { type: 'scale', set: db, replicas: 2 }), 'restore-unfinished');
+    }
   });
 
   it('gets no new pod after another tool has started one', async () => {

@@ -54,7 +54,7 @@ export async function fakeBackup(api = database(), file: object = {}): Promise<s
   const archive = gzipSync(await buffer(pack as AsyncIterable<Buffer>));
   const sha256 = createHash('sha256').update(archive).digest('hex');
   const folder = newFolder();
-  const backup = new NewBackup(folder);
+  const backup = new NewBackup(folder, 'db');
   await backup.create();
   const claims = step.claims.map(({ object: { name }, template, ordinal, capacityBytes, user }) => {
     writeFileSync(archivePath(backup.folder, name), archive);

@@ -11,8 +11,23 @@ import { addLostAndFound, asRoot, GROUP, newVolume, restore, save, treeOf, USER 
 /** Names in Latin-1, among them some that Windows forbids, and one that isn't UTF-8. */
 const NAMES = [
   ...HOSTILE.map((name) => Buffer.from(name).toString('latin1')),
-  ...['a', 'A', 'con', 'nul.txt', 'a:b', 'dot.', 'why?', '<|>', '[a]', '.hidden', '..two', '-', '\xff\xfe'],
-  ...['lost+found', 'lost+found2', 'x'.repeat(98), 'y'.repeat(200)],
+  'a',
+  'A',
+  'con',
+  'nul.txt',
+  'a:b',
+  'dot.',
+  'why?',
+  '<|>',
+  '[a]',
+  '.hidden',
+  '..two',
+  '-',
+  '\xff\xfe',
+  'lost+found',
+  'lost+found2',
+  'x'.repeat(98),
+  'y'.repeat(200),
 ];
 const TARGETS = ['a', '../a', '/var/run/mysqld/mysqld.sock', '.', 'b/../../c', 'z'.repeat(150), '\xff'];
 const FILE_MODES = [0o600, 0o644, 0o400, 0o666, 0o755, 0o4755, 0o2750];

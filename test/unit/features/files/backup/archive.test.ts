@@ -7,6 +7,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { it, type TestContext } from 'node:test';
 import { restoreVolume, saveVolume } from '../../../../../src/features/files/backup/archive.worker.ts';
+import { until } from '../../../waiting.ts';
 import { ARCHIVE_PROBE } from '../../../../../src/features/files/backup/archiveScripts.ts';
 import { describeWithEachToolSet, type FakeContainer, ignore, newFolder } from '../fakeContainer.ts';
 import { addLostAndFound, asRoot, check, GROUP, newVolume, restore, save, treeOf, USER } from './volumes.ts';
@@ -39,10 +40,14 @@ function tamper(container: FakeContainer, change: (data: Buffer) => Buffer | und
   return () => (container.start = start);
 }
 
+const goOn = (): Promise<void> => Promise.resolve();
+
 /** Lets time pass meanwhile, because a failed script ends only when its connection times out. */
 async function withTime<T>({ clock }: FakeContainer, work: Promise<T>): Promise<T> {
-  const timer = setInterval(() => void clock.advance(100), 10);
-  return work.finally(() => clearInterval(timer));
+  let isSettled = false;
+  void Promise.allSettled([work]).then(() => (isSettled = true));
+  await until('the end of the script', () => isSettled || void clock.advance(20));
+  return work;
 }
 
 describeWithEachToolSet((bin) => {
@@ -75,7 +80,7 @@ describeWithEachToolSet((bin) => {
     assert.deepEqual(progress, [402_432, 402_432]);
     assert.equal(fs.statSync(file).mode & 0o777, 0o600);
     assert.ok(saved.usedBytes >= 400_000);
-    await restoreVolume(target, { file, ...saved }, [], (...values) => (progress = values));
+    await restoreVolume(target, { file, ...saved }, [], (...values) => (progress = values), goOn);
     assert.deepEqual(progress, [saved.bytes, saved.bytes]);
     assert.deepEqual(treeOf(target.root), expected);
     await assert.rejects(saveVolume(source, file, ignore), /EEXIST/);
@@ -133,7 +138,7 @@ describeWithEachToolSet((bin) => {
     const target = database();
     const [archive, before] = [await save(database()), treeOf(target.root)];
     fs.truncateSync(archive.file, archive.bytes - 1);
-    await assert.rejects(restoreVolume(target, archive, [], ignore), /is damaged/);
+    await assert.rejects(restoreVolume(target, archive, [], ignore, assert.fail), /is damaged/);
     assert.deepEqual(treeOf(target.root), before);
   });
 
@@ -171,12 +176,22 @@ describeWithEachToolSet((bin) => {
       assert.deepEqual({ ...treeOf(target.root), ...ignored }, { ...treeOf(source.root), ...ignored });
     });
 
-  it("deletes nothing if root's subPath is a link in the backup", asRoot, async () => {
-    const [source, target] = [newVolume(bin, 0), newVolume(bin, 0)];
-    fs.symlinkSync('elsewhere', join(source.root, 'data'));
-    const file = target.put('data/rows', 'old');
-    await assert.rejects(restore(target, await save(source), ['data']), /not in the backup/);
-    assert.ok(fs.existsSync(file));
+  it("replaces root's subPath folder if the backup has a file there", asRoot, async () => {
+    const [source, target] = [newVolume(bin), newVolume(bin)];
+    source.put('settings', 'new');
+    giveToUser(source.root);
+    fs.mkdirSync(join(target.root, 'settings'));
+    fs.chmodSync(join(target.root, 'settings'), 0o2775);
+    await restore(target, await save(source), ['settings']);
+    assert.deepEqual(treeOf(target.root), treeOf(source.root));
+  });
+
+  it("deletes nothing if the claims can't be marked", asRoot, async () => {
+    const target = database();
+    const [archive, before] = [await save(database()), treeOf(target.root)];
+    const mark = () => Promise.reject(new Error('No mark'));
+    await assert.rejects(restoreVolume(target, archive, [], ignore, mark), /No mark/);
+    assert.deepEqual(treeOf(target.root), before);
   });
 
   it('refuses a sparse file of 120 MiB for a volume of 100 MiB', asRoot, async (t) => {
@@ -198,7 +213,7 @@ describeWithEachToolSet((bin) => {
       fs.rmSync(join(target.root, 'data'), { recursive: true });
       target.put('lost+found/big', randomBytes(300_000));
       await assert.rejects(check(target, archive), /don't fit/);
-      await assert.rejects(withTime(target, restoreVolume(target, archive, [], ignore)), /tar: /);
+      await assert.rejects(withTime(target, restoreVolume(target, archive, [], ignore, goOn)), /tar: /);
     },
   );
 

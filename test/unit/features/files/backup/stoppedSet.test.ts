@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { StoppedSet } from '../../../../../src/features/files/backup/stoppedSet.worker.ts';
 import { readNote, readStoppingOperation } from '../../../../../src/state/objects/stopNote.ts';
-import { backUpStep, database } from '../../../operations/backup/support.ts';
-import { apiError, crashing, db, type FakeApi, terminating } from '../../../plans/fakeApi.ts';
+import { backUpStep, database, withPassword } from '../../../operations/backup/support.ts';
+import { apiError, crashing, db, type FakeApi, ref, terminating } from '../../../plans/fakeApi.ts';
 
 const { signal } = new AbortController();
 const live = (api: FakeApi) => api.get('StatefulSet', 'db') ?? assert.fail();
@@ -77,4 +77,29 @@ it('starts the set after a short outage, and else says that it is stopped', asyn
   failures = 3;
   await api.during(set.start());
   assert.deepEqual(stateOf(api), [2, undefined]);
+});
+
+it('starts no pod while a claim is marked, and writes the password before it removes a mark', async () => {
+  const api = database();
+  const { set } = await stop(api);
+  await set.mark();
+  assert.deepEqual([await api.during(set.start()), stateOf(api)], [false, [0, 'one']]);
+
+  api.writes.length = 0;
+  api.beforeFirst('PATCH', () => {
+    throw apiError(503);
+  });
+  await api.during(set.finishRestore([{ object: ref('Secret', 'login'), patch: withPassword('new') }]));
+  assert.deepEqual(api.writes, ['PATCH login', 'PATCH data-db-0', 'PATCH data-db-1']);
+  assert.deepEqual([await api.during(set.start()), stateOf(api)], [true, [2, undefined]]);
+});
+
+it('neither marks nor finishes after another run has taken over', async () => {
+  const api = database();
+  const { set } = await stop(api);
+  await stop(api, 'two');
+  api.writes.length = 0;
+  await assert.rejects(set.mark(), /Somebody else/);
+  await assert.rejects(set.finishRestore([]), /Somebody else/);
+  assert.deepEqual(api.writes, []);
 });

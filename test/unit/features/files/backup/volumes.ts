@@ -43,7 +43,7 @@ export async function check(container: FakeContainer, archive: Archive, kept: re
 
 export async function restore(container: FakeContainer, archive: Archive, kept: readonly string[] = []) {
   await check(container, archive, kept);
-  await restoreVolume(container, archive, kept, ignore);
+  await restoreVolume(container, archive, kept, ignore, () => Promise.resolve());
 }
 
 export function addLostAndFound({ root }: FakeContainer): void {

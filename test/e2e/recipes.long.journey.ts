@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { copyFile, mkdtemp, readFile } from 'node:fs/promises';
+import { copyFile, mkdtemp, readdir, readFile } from 'node:fs/promises';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
@@ -139,14 +139,14 @@ async function stop(task: Task): Promise<void> {
   await untilPods(task);
 }
 
-async function start(task: Task, count = 1): Promise<void> {
+async function start(task: Task): Promise<void> {
   const { window, t } = task;
   await window.menu('db', 'Scale');
-  t.diagnostic(await window.validation(`Before: ${count}`));
+  t.diagnostic(await window.validation('Before: 1'));
   await window.milestone('earlier-count');
   await window.accept();
   await confirm(task, 'Scale');
-  await untilReady(task, 'db', count);
+  await untilReady(task, 'db');
 }
 
 async function showClaim({ window }: Task, claim: string): Promise<void> {
@@ -156,61 +156,38 @@ async function showClaim({ window }: Task, claim: string): Promise<void> {
   await window.idle();
 }
 
-async function browse(task: Task, claim: string): Promise<void> {
-  await showClaim(task, claim);
-  await task.window.menu(claim, 'Browse Files');
-  await confirm(task, 'Start');
-  await task.window.row('18', 'Files').waitFor();
-  await task.window.idle();
-}
-
-async function closeVolume({ window }: Task, claim: string): Promise<void> {
-  await window.menu(claim, 'Close Volume', 'Files');
-  await window.row(claim, 'Files').waitFor({ state: 'hidden' });
-}
-
-/** Follows steps 1 to 4 of "Take a cold backup", and returns the folder. */
-async function backUp(task: Task, count = 1): Promise<string> {
+/** Takes three actions: the command, the place and the dialog. Returns the backup's folder. */
+async function backUp(task: Task): Promise<string> {
   const { window, cluster, t } = task;
-  const folder = await mkdtemp(join(cluster.dir, 'backup-'));
-  await mkdtemp(join(folder, 'marker'));
-  await stop(task);
-  for (let ordinal = 0; ordinal < count; ordinal++) {
-    const claim = `data-db-${ordinal}`;
-    await browse(task, claim);
-    await window.menu(claim, 'Download…', 'Files');
-    await chooseFolder(task, folder, 'marker');
-    t.diagnostic(await window.toast(`Downloaded ${join(folder, claim)}.`));
-    await window.milestone('downloaded');
-    await window.command('notifications.clearAll');
-    await closeVolume(task, claim);
-  }
-  return folder;
+  const place = await mkdtemp(join(cluster.dir, 'backup-'));
+  const marker = basename(await mkdtemp(join(place, 'marker')));
+  await window.menu('db', 'Back Up…');
+  await chooseFolder(task, place, 'marker');
+  assert.match(await confirm(task, 'Back Up'), /db is stopped.* The backup has the password/);
+  await window.page
+    .getByText(/^Backed up db/)
+    .first()
+    .waitFor({ timeout: START_TIMEOUT_MS });
+  t.diagnostic(await window.toast('Backed up db'));
+  await window.milestone('backed-up');
+  await window.command('notifications.clearAll');
+  return join(place, (await readdir(place)).find((name) => name !== marker) ?? '');
 }
 
-/** Follows "Restore a cold backup", and returns the text of the upload's dialog. */
-async function restore(task: Task, folder: string): Promise<string> {
+/** Takes three actions, too. */
+async function restore(task: Task, folder: string): Promise<void> {
   const { window } = task;
-  const claim = 'data-db-0';
-  await task.cluster.must(['exec', '-n', task.namespace, 'db-0', '--', 'touch', '/var/lib/postgresql/later']);
-  await stop(task);
-  await browse(task, claim);
-  const entries = (await window.labels('Files')).filter((label) => ![claim, 'lost+found'].includes(label));
-  await select(task, entries, 'Files');
-  await window.menu('18', 'Delete Permanently', 'Files');
-  await confirm(task, 'Delete');
-  for (const name of ['18', 'later']) await window.row(name, 'Files').waitFor({ state: 'hidden' });
-  await window.idle();
-  await window.menu(claim, 'Upload…', 'Files');
-  await choose(task, 'Contents of a Folder…');
-  await chooseFolder(task, join(folder, claim), '18');
-  const text = await confirm(task, 'Upload');
-  await window.row('18', 'Files').waitFor();
-  await window.idle();
-  await window.milestone('uploaded');
-  await closeVolume(task, claim);
-  await start(task);
-  return text;
+  await mkdtemp(join(folder, 'marker'));
+  await window.menu('db', 'Restore…');
+  await chooseFolder(task, folder, 'marker');
+  assert.match(await confirm(task, 'Replace Data'), /is replaced with the backup of db/);
+  await window.page
+    .getByText(/^Restored db/)
+    .first()
+    .waitFor({ timeout: START_TIMEOUT_MS });
+  await window.milestone('restored');
+  await window.command('notifications.clearAll');
+  await untilReady(task, 'db');
 }
 
 /** Runs kubectl commands in a shell, as a user whose context has the namespace. */
@@ -224,8 +201,8 @@ async function shell({ cluster, namespace }: Task, script: string): Promise<stri
   return (await run('sh', ['-c', script], { env })).stdout;
 }
 
-async function printed(pattern: RegExp): Promise<string> {
-  const recipes = await readFile(join(import.meta.dirname, '../../docs/recipes.md'), 'utf8');
+async function printed(pattern: RegExp, page = 'recipes'): Promise<string> {
+  const recipes = await readFile(join(import.meta.dirname, `../../docs/${page}.md`), 'utf8');
   return pattern.exec(recipes)?.[1] ?? assert.fail(`The recipes don't match ${pattern}.`);
 }
 
@@ -271,16 +248,20 @@ recipe('recipe-weekend', 'stops two databases for the weekend, and patches their
   await assertAllBack();
 });
 
-recipe('recipe-backup', 'takes and restores a cold backup', async (task) => {
+recipe('recipe-backup', 'takes a backup, and restores it, also with kubectl and tar', async (task) => {
   const { cluster, namespace } = task;
   await addDisk(cluster, namespace, 'data-db-0');
   await deploy(task);
   const folder = await backUp(task);
-  await start(task);
-  const getSecret = await printed(/`(kubectl get secret [^`]*)`/);
-  assert.match(await shell(task, getSecret.replace('<name>', 'db-credentials')), /^ {2}password: /m);
+  await untilReady(task, 'db');
   await addRow(task, 'db-0', 'pen');
-  assert.match(await restore(task, folder), /No file is replaced\. Existing files that stay: lost\+found\.$/);
+  await restore(task, folder);
+  await assertRows(task, 'db-0', 'book');
+
+  await addRow(task, 'db-0', 'pen');
+  await stop(task);
+  await shell(task, `cd ${folder}\n${await printed(/```sh\n([^`]*)```/, 'backups')}`);
+  await start(task);
   await assertRows(task, 'db-0', 'book');
 });
 
@@ -289,9 +270,8 @@ recipe('recipe-class', 'changes the storage class, and then the name', async (ta
   const standard = await cluster.get<V1StorageClass>('storageclass', 'standard');
   await cluster.create('', { ...standard, metadata: { name: 'fast' } });
   await deploy(task);
+  await stop(task);
   const folder = await backUp(task);
-
-  t.diagnostic(await shell(task, await printed(/## Change the storage class[^]*?```sh\n([^`]*)```/)));
   await showClaim(task, 'data-db-0');
   await window.menu('data-db-0', 'Delete Volume Claim');
   await confirm(task, 'Delete');
@@ -303,7 +283,6 @@ recipe('recipe-class', 'changes the storage class, and then the name', async (ta
   await assertRows(task, 'db-0', 'book');
   const path = '--output=jsonpath={.spec.storageClassName}';
   assert.equal(await cluster.must(['get', '-n', namespace, 'pvc/data-db-0', path]), 'fast');
-  assert.match(await cluster.must(['get', 'pv']), /Retain +Released .* standard/);
 
   await window.menu('db', 'Delete Workload');
   await choose(task, 'Delete, Keep Claims');
@@ -343,8 +322,8 @@ recipe('recipe-canary', 'upgrades with a canary, and rolls back a failed one', a
   };
   await edit(task, 'replicas: 1', 'replicas: 2');
   await deploy(task, 'db', 2);
-  await backUp(task, 2);
-  await start(task, 2);
+  await backUp(task);
+  await untilReady(task, 'db', 2);
 
   assert.doesNotMatch(await startCanary(old, next), /back up/i);
   await untilPods(task, old, next);

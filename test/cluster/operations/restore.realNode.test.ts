@@ -27,7 +27,7 @@ describe('getting data back on a real node', { skip, concurrency: true }, () => 
     eventually('no pods', async () => (await cluster.list('pods', namespace)).length === 0, 120_000);
 
   for (const [system, port, addRow] of databases) {
-    test(`${system.title} has the rows of a cold backup after its restore`, async (t) => {
+    test(`${system.title} has the rows of a downloaded volume after its upload`, async (t) => {
       const namespace = `restore-${system.id}`;
       t.after(() => cluster.removeNamespace(namespace));
       await addDisk(cluster, namespace, 'data-db-0');

@@ -6,7 +6,9 @@ import { IDLE, testVolume, untilStarted } from '../../test/support/testVolume.ts
 import { TestWorker } from '../../test/support/worker.ts';
 import { startCluster } from '../cluster/cluster.ts';
 import { busybox } from '../cluster/realNode/images/busybox/image.ts';
+import { postgres } from '../cluster/realNode/images/postgres/image.ts';
 import { realNodeSupport } from '../cluster/realNode/support.ts';
+import { measureBackups } from './backups.ts';
 import { duration, median, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
 
@@ -32,7 +34,7 @@ export async function run(): Promise<BenchResult[]> {
     console.error(`Skipping files: ${support.why}`);
     return [];
   }
-  await using cluster = await startCluster({ nodes: 0, realNode: true, images: [busybox] });
+  await using cluster = await startCluster({ nodes: 0, realNode: true, images: [busybox, postgres] });
   await cluster.create(namespace, restrictedSet('db', IDLE));
   await untilStarted(cluster, namespace, 'db-0');
   await cluster.must(['exec', 'db-0', '--', 'sh', '-ec', FILL]);
@@ -83,5 +85,5 @@ export async function run(): Promise<BenchResult[]> {
   } finally {
     worker.dispose();
   }
-  return results;
+  return [...results, ...(await measureBackups(cluster))];
 }

@@ -2,9 +2,12 @@ import type { V1LimitRangeItem, V1ResourceQuota, V1ResourceRequirements } from '
 import { formatQuantity, type Nanos, parseQuantity } from '../../domain/quantity.ts';
 import type { Json } from '../../kube/api/types.ts';
 
-/** `both` is the request and the limit under a `maxLimitRequestRatio`. Equal values meet every ratio. */
+/**
+ * `both` is the request and the limit under a `maxLimitRequestRatio`. Equal values meet every ratio. With less
+ * than one CPU, compression slows a backup down.
+ */
 const WANTED = {
-  cpu: { request: '10m', limit: '500m', both: '100m' },
+  cpu: { request: '10m', limit: '1', both: '100m' },
   memory: { request: '32Mi', limit: '128Mi', both: '64Mi' },
   'ephemeral-storage': { request: '16Mi', limit: '64Mi', both: '64Mi' },
 };

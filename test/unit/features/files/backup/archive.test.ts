@@ -86,6 +86,14 @@ describeWithEachToolSet((bin) => {
     await assert.rejects(saveVolume(source, file, ignore), /EEXIST/);
   });
 
+  it('keeps a named pipe, and a symbolic link with two names', asRoot, async () => {
+    const [source, target] = [newVolume(bin), database()];
+    execFileSync('sh', ['-ec', 'mkfifo pipe; ln -s /run/x a; ln -P a b'], { cwd: source.root });
+    giveToUser(source.root);
+    await restore(target, await save(source));
+    assert.deepEqual(treeOf(target.root), treeOf(source.root));
+  });
+
   it('copies a volume that has only lost+found', asRoot, async () => {
     const [source, target] = [newVolume(bin), database()];
     addLostAndFound(source);

@@ -3,8 +3,8 @@ import { formatQuantity, type Nanos, parseQuantity } from '../../domain/quantity
 import type { Json } from '../../kube/api/types.ts';
 
 /**
- * `both` is the request and the limit under a `maxLimitRequestRatio`. Equal values meet every ratio. With less
- * than one CPU, compression slows a backup down.
+ * `both` is the request and the limit under a `maxLimitRequestRatio`. Equal values meet every ratio. With
+ * less than one CPU, compression slows a backup down.
  */
 const WANTED = {
   cpu: { request: '10m', limit: '1', both: '100m' },

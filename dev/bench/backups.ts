@@ -130,7 +130,7 @@ async function backUpAndRestore(cluster: Cluster, kubeconfig: string) {
     const backup = performance.now() - start;
     const restore = await duration(async () => {
       await assertRestorable(access, await inspectArchive(file, saved.sha256, signal), []);
-      await restoreVolume(access, { file, ...saved }, [], ignore);
+      await restoreVolume(access, { file, ...saved }, [], ignore, () => Promise.resolve());
     });
     const note = `one round; ${round(saved.usedBytes / 1e6)} MB, compressed to ${round(saved.bytes / 1e6)} MB`;
     return { backup, restore, note };

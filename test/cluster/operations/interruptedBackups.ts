@@ -30,8 +30,8 @@ type Stage = keyof typeof stages;
 type Fault = (typeof faults)[number];
 
 const CLAIMS = ['data-db-0', 'data-db-1'];
-/** With the network's rate, a copy takes some seconds. */
-const FILE_BYTES = 3 << 20;
+/** More than the buffers on the way hold, so that a fault hits the copy. */
+const FILE_BYTES = 24 << 20;
 const md5 = (data: Buffer): string => createHash('md5').update(data).digest('hex');
 
 /** Each pod logs the checksum of the data on which it starts. */
@@ -98,9 +98,13 @@ export async function interrupt(
   await untilRunning();
   const before = type === 'restore' ? await fill() : saved;
 
-  proxy.network.rate = 1 << 20;
+  let isHit = false;
   const reached = Promise.withResolvers<'reached'>();
-  worker.client.on(planProgress, ({ message }) => stages[stage].test(message) && reached.resolve('reached'));
+  worker.client.on(planProgress, ({ message }) => {
+    if (!stages[stage].test(message)) return;
+    reached.resolve('reached');
+    if (!isHit) proxy.network.rate = 100_000;
+  });
   const cancellation = new CancellationTokenSource();
   const ended = Promise.allSettled([
     runPlan(worker, operation, await planOf(worker, operation), cancellation.token),
@@ -119,9 +123,10 @@ export async function interrupt(
     const pod = await eventually('a temporary pod', findPod, 60_000);
     await cluster.must(['delete', 'pod', pod, '-n', namespace, '--grace-period=1', '--ignore-not-found']);
   }
+  isHit = true;
+  proxy.network.rate = Infinity;
   const [result] = await ended;
   t.diagnostic(result.status === 'rejected' ? String(result.reason) : JSON.stringify(result.value));
-  proxy.network.rate = Infinity;
 
   const hasEnded = async (): Promise<boolean> =>
     (await marks()) > 0 || !(await liveSet()).metadata?.annotations?.['kubesets/stopped'];
@@ -135,9 +140,10 @@ export async function interrupt(
     if (fault !== 'a reload') await untilRunning();
   }
 
+  const isComplete = result.status === 'fulfilled' && 'done' in result.value && result.value.done === 1;
+  assert.ok(!isComplete || !stage.endsWith('copy'), 'the fault has hit the copy');
   if (type === 'backUp') {
     const visible = (await readdir(place)).filter((name) => fault !== 'a reload' || !name.startsWith('.'));
-    const isComplete = result.status === 'fulfilled' && 'done' in result.value && result.value.done === 1;
     assert.deepEqual(visible, isComplete ? ['first'] : []);
     operation.folder = join(place, 'second');
   }

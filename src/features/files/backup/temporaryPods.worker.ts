@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { V1Pod, V1PodTemplateSpec } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { logText } from '../../../base/errors.ts';
+import { logText, UserError } from '../../../base/errors.ts';
 import { maskCredentials } from '../../../base/mask.ts';
 import { poll } from '../../../base/waiting.ts';
 import { HELPER_PREFIX, isHelperName } from '../../../domain/names.ts';
@@ -160,12 +160,24 @@ export async function withVolume<T>(
   try {
     await helper.start(run, (warning) => report(`${name}: ${warning || l10n.t('starting a temporary pod')}`));
     const isReadOnly = pod.spec?.volumes?.[0]?.persistentVolumeClaim?.readOnly;
-    return await work(
-      await (isReadOnly
-        ? accessToRead(run, volume)
-        : accessToChange(run, { volume, path: '', allowsInUse: false })),
-    );
+    const access = await (isReadOnly
+      ? accessToRead(run, volume)
+      : accessToChange(run, { volume, path: '', allowsInUse: false }));
+    return await work({ ...access, deniedRemedy: l10n.t("Give the files to the StatefulSet's user.") });
+  } catch (error) {
+    throw aboutClaim(name, error);
   } finally {
     await orWithLease(run, helper.remove());
   }
+}
+
+/** The errors of scripts name only paths, and their remedies are for the Files view. */
+function aboutClaim(claim: string, error: unknown): unknown {
+  if (!(error instanceof UserError) || error.code === 'cancelled') return error;
+  const isLost = error.code === 'unreachable';
+  const message = isLost
+    ? l10n.t('Lost connection to the temporary pod of {0}.', claim)
+    : `${claim}: ${error.message}`;
+  const remedy = isLost ? l10n.t('Run the command again.') : error.remedy;
+  return new UserError({ code: error.code, message, remedy }, { cause: error });
 }

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { findRefusal } from '../../src/plans/dialog/planText.ts';
+import type { RestoreStep } from '../../src/plans/steps/helpers/copySteps.ts';
+import { database, postgres, restoring, withPassword } from './operations/backup/support.ts';
 import { isHelperName } from '../../src/domain/names.ts';
 import { UnclosedVolumes } from '../../src/features/files/unclosedVolumes.ui.ts';
 import { ForwardClient } from '../../src/features/forward/forwardClient.ts';
@@ -169,6 +173,24 @@ test('recognizes the generated Secret of format 3, and its set', async () => {
 test('reads the count that format 5 notes on a stopped set', () => {
   const { stoppedSet } = fixture('cluster', 'format-5') as { stoppedSet: AnySet };
   assert.equal(readNote(stoppedSet)?.replicas, 5);
+});
+
+test('restores the backup of format 6 into a set whose restore it has interrupted', async () => {
+  const { setInRestore, markedClaim } = fixture('cluster', 'format-6') as Record<string, AnySet>;
+  const api = database({ ...postgres(), replicas: 0 });
+  for (const name of ['db-0', 'db-1']) api.remove('Pod', name);
+  api.put('StatefulSet', 'db', { spec: { minReadySeconds: 1 } }, setInRestore ?? {});
+  api.put('Claim', 'data-db-0', markedClaim ?? {});
+  const scaling = await api.plan({ type: 'scale', set: db, replicas: 2 });
+  assert.equal(findRefusal(scaling)?.code, 'restore-unfinished');
+
+  const folder = fileURLToPath(new URL('../fixtures/stored/format-6/backup', import.meta.url));
+  const plan = await api.plan(restoring(folder));
+  const { replicas, claims, secrets } = plan.steps[0] as RestoreStep;
+  assert.deepEqual(
+    [plan.risks.map(({ code }) => code), replicas, claims.length, secrets[0]?.patch],
+    [['data-replaced', 'password-restored', 'stopped-meanwhile'], 2, 2, withPassword('fixture-password')],
+  );
 });
 
 test('rebuilds the base of an unsaved edit of format 4', async () => {

@@ -90,7 +90,13 @@ export const window = {
   showInformationMessage: message('information'),
   showWarningMessage: message('warning'),
   showErrorMessage: message('error'),
-  showOpenDialog: ({ title }: { title: string }) => Promise.resolve(show('open', title)),
+  /** Takes the next answer if it is a path. */
+  showOpenDialog({ title }: { title: string }) {
+    show('open', title);
+    return Promise.resolve(
+      fake.answers[0]?.startsWith('/') ? [new Uri(fake.answers.shift() ?? '')] : undefined,
+    );
+  },
   createStatusBarItem: () => fake.statusItem,
   setStatusBarMessage: (text: string) => show('status', text),
   withProgress: <T>(

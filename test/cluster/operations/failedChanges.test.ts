@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
@@ -11,6 +11,7 @@ import { viewRequests } from '../../../src/views/protocol.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { fake, Uri } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';
+import { database, fakeBackup } from '../../unit/operations/backup/support.ts';
 import { commandDeps, type OperationCommand } from './commandSupport.ts';
 import { RecordedWorker } from './deleteSupport.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
@@ -30,6 +31,7 @@ const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
 const { unblockRollout } = await import('../../../src/operations/rollout/unblockRollout.ui.ts');
 const { openDebugContainer } = await import('../../../src/features/shell/openDebugContainer.ui.ts');
 const { finishRepair, repairPod } = await import('../../../src/features/shell/repairPod.ui.ts');
+const { backUpSet, restoreSet } = await import('../../../src/features/files/backup/commands.ui.ts');
 const { showError } = await import('../../../src/host/errors.ts');
 
 // Records what users see if a change fails or isn't allowed. Tests every command that changes the cluster,
@@ -89,6 +91,10 @@ interface Command {
   readonly answers: readonly string[];
 }
 
+const oneClaim = database({ replicas: 1 });
+oneClaim.remove('Claim', 'data-db-1');
+const backup = await fakeBackup(oneClaim);
+
 const commands: Readonly<Record<string, Command>> = {
   'Apply Manifest': { command: applyManifest, arg: file, answers: ['Apply'] },
   'Delete Manifest Objects': {
@@ -104,6 +110,8 @@ const commands: Readonly<Record<string, Command>> = {
   'Continue Rollout': { command: continueRollout, arg: set('held'), answers: ['Continue'] },
   'Grow Volumes': { command: growVolumes, arg: set('db'), answers: ['2Mi', 'Grow and Re-create'] },
   'Replace Volume': { command: replaceVolume, arg: claim, answers: ['Replace'] },
+  'Back Up': { command: backUpSet as never, arg: set('db'), answers: [dirname(backup), 'Back Up'] },
+  Restore: { command: restoreSet as never, arg: set('db'), answers: [backup, 'Replace Data'] },
   'Run Failover Drill': { command: failoverDrill, arg: set('db'), answers: ['db-0', 'Run Drill'] },
   'Delete Workload': {
     command: deleteRows,
@@ -328,8 +336,8 @@ test('changes nothing in read-only and protected contexts, after a lost connecti
     return Promise.resolve();
   });
   proxy.isCut = false;
-  // The first request is that of Apply Manifest, which names its objects without UIDs.
-  for (const { method, path, body } of proxy.changes.slice(1))
+  // The first request is that of Apply Manifest, which names its objects without UIDs. Jobs are new.
+  for (const { method, path, body } of proxy.changes.slice(1).filter(({ path }) => !path.endsWith('/jobs')))
     assert.ok(body.preconditions?.uid ?? body.metadata?.uid, `${method} ${path}`);
   const ofNodes = product.changes().filter((label) => label.includes(' Node '));
   assert.deepEqual(ofNodes, [`PATCH Node ${NODE}`, `PATCH Node ${NODE}`], 'Cordon and Uncordon');

@@ -274,7 +274,7 @@ recipe('recipe-class', 'changes the storage class, and then the name', async (ta
   const folder = await backUp(task);
   await showClaim(task, 'data-db-0');
   await window.menu('data-db-0', 'Delete Volume Claim');
-  await confirm(task, 'Delete');
+  await confirm(task, 'Delete with Data');
   await window.row('data-db-0').waitFor({ state: 'hidden' });
   await edit(task, /# Uses the default StorageClass.*/, 'storageClassName: fast');
   await apply(task, 'db.yaml', 'Apply and Re-create');

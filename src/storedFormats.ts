@@ -101,6 +101,7 @@ export const workspaceFormats: Formats<StoredForwards & StoredVolumes & StoredCh
   'overlays.*': eachItem(isUri),
   'scaffold.*': eachEntry(isString, isString),
   lastScaffold: whole(isUri),
+  backupPlace: whole(isUri),
   charts: eachEntry(isUri, chart),
   'remoteChart.*': whole(objectWith({ repository: isString, name: isString, version: isString })),
 };

@@ -18,6 +18,7 @@ export interface StoredChoices {
   readonly [context: `overlays.${string}`]: readonly string[];
   readonly [system: `scaffold.${string}`]: Readonly<Record<string, string>>;
   readonly lastScaffold: string;
+  readonly backupPlace: string;
   readonly charts: Readonly<Record<string, ChartChoice<string>>>;
   readonly [file: `remoteChart.${string}`]: RemoteChartChoice;
 }
@@ -92,6 +93,16 @@ export class Choices {
 
   async setLastScaffold(uri: vscode.Uri): Promise<void> {
     await this.#memento.update('lastScaffold', uri.toString());
+  }
+
+  /** The folder that has the backup which was last taken or restored. */
+  get backupPlace(): vscode.Uri | undefined {
+    const uri = this.#memento.get('backupPlace');
+    return uri === undefined ? undefined : vscode.Uri.parse(uri);
+  }
+
+  async setBackupPlace(uri: vscode.Uri): Promise<void> {
+    await this.#memento.update('backupPlace', uri.toString());
   }
 
   get #charts(): Readonly<Record<string, ChartChoice<string>>> {

@@ -108,7 +108,8 @@ function serverRisks({ isVersionUnknown, warnings }: Snapshot): readonly Risk[] 
 function keptObjects(snapshot: Snapshot, draft: Draft, healed: Forecast): Plan['kept'] {
   const leavingUids = deletedUids(healed.effects);
   const isUncertain = snapshot.unchecked.some((read) => hidesClaimDeletion(snapshot, read));
-  const claims = isUncertain ? [] : keptClaims(healed, healed.effects);
+  const replacesData = draft.steps.some(({ type }) => type === 'restore');
+  const claims = isUncertain || replacesData ? [] : keptClaims(healed, healed.effects);
   const candidates = [...(draft.kept ?? []), ...claims];
   const objects = certainlyKept(healed, candidates)
     .filter(({ uid = '' }) => !leavingUids.has(uid))

@@ -35,12 +35,14 @@ const sources = globSync('src/**/*.{ts,tsx}', { cwd: root })
 const filesWith = (pattern: RegExp, allowed: RegExp): readonly string[] =>
   sources.filter(({ text }) => pattern.test(text.replace(allowed, ''))).map(({ file }) => file);
 
-test('only downloads, logs, scaffolding and the rendering of charts write files', () => {
+test('only backups, downloads, logs, scaffolding and the rendering of charts write files', () => {
   const readingImports =
     /^import \{ (?:(?:readFile|readFileSync|createReadStream|readdir|realpath|access|constants|stat|statSync),? )+\} from '[^']+';$/gm;
   assert.deepEqual(filesWith(/['`](?:node:)?fs(?:\/promises)?['`]/, readingImports).toSorted(), [
+    'src/features/files/backup/archive.worker.ts',
     'src/features/files/download.worker.ts',
     'src/features/logs/logFile.worker.ts',
+    'src/operations/backup/backupFolder.worker.ts',
     'src/render/helm/chartCache.worker.ts',
     'src/render/helm/helm.worker.ts',
   ]);

@@ -193,6 +193,11 @@ test('restores the backup of format 6 into a set whose restore it has interrupte
   );
 });
 
+test('finds the place for backups of format 6', () => {
+  const { choices } = open(fixture('workspaceState', 'format-6') as Values);
+  assert.equal(choices.backupPlace?.path, '/home/ada/backups');
+});
+
 test('rebuilds the base of an unsaved edit of format 4', async () => {
   const stored = fixture('workspaceState', 'format-4') as StoredEdits;
   const { get, logged } = open(stored);

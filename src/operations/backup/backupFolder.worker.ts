@@ -20,6 +20,7 @@ import { invalidError } from '../../plans/model/errors.ts';
 
 const DESCRIPTION = 'backup.json';
 const PASSWORDS = 'passwords.json';
+const INCOMPLETE = '.incomplete';
 
 const isBoolean = exactly(true, false);
 /** A claim's name becomes that of a file. */
@@ -69,7 +70,10 @@ export function archivePath(folder: string, claim: string): string {
 
 /** @throws UserError (`invalid`) unless the folder has a backup in a known format */
 export async function readBackup(folder: string): Promise<Backup> {
-  const backup = await readJson(folder, DESCRIPTION, l10n.t('Select the folder that Back Up has created.'));
+  const remedy = folder.endsWith(INCOMPLETE)
+    ? l10n.t('This backup is unfinished, so use another one.')
+    : l10n.t("Select one backup's folder, which is named after its StatefulSet and its time.");
+  const backup = await readJson(folder, DESCRIPTION, remedy);
   if (isBackup(backup)) return backup;
   if (isMap(backup) && Number(backup['format']) > 1)
     throw invalidError(
@@ -116,7 +120,7 @@ export class NewBackup {
 
   constructor(target: string, setUid: string) {
     this.#target = target;
-    this.#suffix = `.${setUid}.incomplete`;
+    this.#suffix = `.${setUid}${INCOMPLETE}`;
     this.folder = join(dirname(target), `.${basename(target)}${this.#suffix}`);
   }
 

@@ -33,17 +33,24 @@ export const backupRiskTypes = {
     meaning: '[_Back Up_ and _Restore_](backups.md) stop a StatefulSet, and then give it its count again',
     level: 'availability',
     losesData: false,
-    headline: ({ set, isRunning }) => (isRunning ? l10n.t('{0} is stopped meanwhile.', set) : undefined),
+    headline: ({ set, isRunning }) => (isRunning ? l10n.t('{0} will be stopped meanwhile.', set) : undefined),
     message({ set, replicas, isRunning }) {
       if (replicas === 0) return l10n.t('{0} is stopped, and stays so.', set);
-      return isRunning
-        ? l10n.t('{0} is stopped meanwhile.', set)
-        : l10n.t(
-            '{0} is still stopped from an earlier run, and gets its earlier count afterward: {1}.',
-            set,
-            replicas,
-          );
+      if (isRunning) return l10n.t('{0} will be stopped meanwhile.', set);
+      return l10n.t(
+        'This takes over from the backup or restore that has stopped {0}, and then scales it back to {1}.',
+        set,
+        replicas,
+      );
     },
+  }),
+  'interrupts-copy': defineRisk<{ set: string }>({
+    meaning: 'A change starts a StatefulSet that _Back Up_ or _Restore_ has stopped',
+    level: 'availability',
+    losesData: false,
+    headline: () => l10n.t('A backup or restore may fail.'),
+    message: ({ set }) =>
+      l10n.t('{0} was stopped for a backup or restore. If that is still running, this makes it fail.', set),
   }),
   'must-be-suspended': defineRisk<{ set: string; starters: Names }>({
     meaning: 'Argo CD, Flux or an autoscaler could start the pods during a backup or restore',
@@ -55,7 +62,7 @@ export const backupRiskTypes = {
       sentences(
         l10n.t('{0} must be suspended.', namesText(starters, 2)),
         l10n.t(
-          "Kube Sets can't check the suspension. If the pods of {0} start meanwhile, the copy fails, and a restore leaves them with incomplete data.",
+          "Kube Sets can't check the suspension. Without it, {0} may start halfway through the copy.",
           set,
         ),
       ),
@@ -68,7 +75,7 @@ export const backupRiskTypes = {
       if (contents === 'saved')
         return l10n.t('The backup has the password, unencrypted, so keep it private.');
       if (contents === 'none')
-        return l10n.t('The backup has no password, because Kube Sets knows of none in this data.');
+        return l10n.t('Kube Sets knows of no password for this data, so it saves none.');
       if (contents === 'absent')
         return l10n.t('The backup lacks a password of this set. The data keeps the one that it had then.');
       const reason = contents === 'missing' ? l10n.t('Its Secret or key is missing.') : unreadText(contents);
@@ -85,7 +92,7 @@ export const backupRiskTypes = {
       sentences(
         l10n.t(
           'The data in {0} is replaced with the backup of {1} in {2} (namespace {3}), which is {4} old.',
-          objectsText(objects, 3),
+          objects.length > 1 ? l10n.t('its {0} claims', objects.length) : objectsText(objects, 1),
           origin.name,
           origin.context,
           origin.namespace,

@@ -62,6 +62,13 @@ export function* startsOnMarkedClaims({ model, steps, rollouts }: Forecast): Ite
   }
 }
 
+export function* interruptedCopies({ model, steps, rollouts }: Forecast): Iterable<Risk> {
+  if (steps.some(({ type }) => type === 'backUp' || type === 'restore')) return;
+  for (const { set } of rollouts)
+    if (readStoppingOperation(model.original(set)?.raw ?? {}) && set.raw.spec?.replicas !== 0)
+      yield { code: 'interrupts-copy', set: set.name };
+}
+
 export function* findMarkedClaims(
   claims: readonly SimulatedObject[],
   remedy = l10n.t('Run Restore again.'),

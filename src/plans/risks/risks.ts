@@ -10,6 +10,7 @@ import { budgets, orderedReturns, primaries, readiness, vacatedNodes } from './a
 import {
   claimsInUse,
   dataLoss,
+  interruptedCopies,
   newClaimTemplates,
   releasedVolumes,
   retention,
@@ -37,6 +38,7 @@ import { delays } from './waitRisks.ts';
 const checks: readonly Check[] = [
   inHealed(claimsInUse),
   inHealed(startsOnMarkedClaims),
+  inHealed(interruptedCopies),
   inExpected(exceededQuotas),
   asLoss(dataLoss),
   inHealed(claimsAtRisk),

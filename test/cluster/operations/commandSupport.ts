@@ -73,7 +73,7 @@ export function commandDeps(
       show: () => Promise.resolve(),
       showText: (_name: string, text: string) => Promise.resolve(void (planText = text)),
     },
-    choices: { chartsWith: () => [] },
+    choices: { chartsWith: () => [], setBackupPlace: () => Promise.resolve() },
     forwards: worker.forwards,
     overlays: { choose: () => Promise.resolve([]) },
     savedSets: savedSetsOf(worker),

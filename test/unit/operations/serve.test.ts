@@ -22,7 +22,7 @@ function serve(api: FakeApi, protectedContexts: readonly string[] = []) {
     isReadOnly: () => false,
     keepAliveDuring: (_session: unknown, work: () => unknown) => work(),
   };
-  servePlans({ router, sessions } as never, {} as never);
+  servePlans({ router, sessions } as never, { backupsOf: () => assert.fail } as never);
   const run = async (operation: Operation) => {
     const handler = handlers.get(planRequests.run) ?? assert.fail();
     const request = { target, operation, confirmed: await api.plan(operation), id: 'run' };

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
 import { formatDuration } from '../../../base/duration.ts';
-import { UserError } from '../../../base/errors.ts';
+import { hasCode, UserError } from '../../../base/errors.ts';
 import { sizeText } from '../../../base/sizeText.ts';
 import { inspectArchive } from '../../../operations/backup/archiveContents.worker.ts';
 import { archivePath, NewBackup, readBackup } from '../../../operations/backup/backupFolder.worker.ts';
@@ -99,6 +99,7 @@ async function replaceData(run: Run, set: StoppedSet, step: RestoreStep): Promis
   for (const claim of others) await withVolume(run, claim, (access) => check(claim, access));
   for (const claim of step.claims) {
     await withVolume(run, claim, async (access) => {
+      run.report(l10n.t('{0}: checking and emptying', claim.object.name));
       if (claim === first) await check(claim, access);
       const beforeDeletion = () => (claim === first ? set.mark() : set.assertStopped(run.signal));
       const onProgress = progressOf(run, claim.object.name);
@@ -109,9 +110,6 @@ async function replaceData(run: Run, set: StoppedSet, step: RestoreStep): Promis
   }
 }
 
-/** The UIDs of the sets that this window is copying. */
-const busySets = new Set<string | undefined>();
-
 /** Stops a set around `work`, and starts it again unless one of its claims is marked. */
 async function whileStopped(
   run: Run,
@@ -119,9 +117,6 @@ async function whileStopped(
   step: BackUpStep | RestoreStep,
   work: (set: StoppedSet, killedPods: readonly string[]) => Promise<void>,
 ): Promise<void> {
-  const { name, uid } = step.object;
-  if (busySets.has(uid))
-    throw conflictError(l10n.t('A backup or restore of {0} is running.', name), l10n.t('Wait for its end.'));
   const id = randomUUID().slice(0, 8);
   const set = new StoppedSet(run.client, step, id);
   const stopAndWork = async (): Promise<void> => {
@@ -129,19 +124,21 @@ async function whileStopped(
     const killedPods = await set.stop(step.type === 'backUp' ? 'backup' : 'restore', run.signal, run.report);
     // The run of another window may still be writing. It ends when it sees this one's note.
     await untilClaimsAreFree(run, step);
-    await work(set, killedPods);
+    await work(set, killedPods).catch(async (error: unknown) => {
+      // A pod that somebody has started ends the temporary one, which looks like a lost connection.
+      if (hasCode(error, 'unreachable', 'not-found')) await set.assertStopped();
+      throw error;
+    });
   };
-  busySets.add(uid);
   // It lets the set's row tell this run from an interrupted one.
   const mark = store.markRunning(id);
   try {
     const [result] = await Promise.allSettled([stopAndWork()]);
     const failure: unknown = result.status === 'rejected' ? result.reason : undefined;
-    if (!(await set.start())) throw unfinishedError(name, failure);
+    if (!(await set.start())) throw unfinishedError(step.object.name, failure);
     if (result.status === 'rejected') throw result.reason;
   } finally {
     mark.dispose();
-    busySets.delete(uid);
   }
 }
 
@@ -156,10 +153,11 @@ function unfinishedError(set: string, failure: unknown): unknown {
 }
 
 function progressOf({ client: { clock }, report }: Run, claim: string): OnProgress {
-  const start = clock.now();
+  let start: number | undefined;
   let reportedAt = -Infinity;
   return (done, estimate = done) => {
     const now = clock.now();
+    start ??= now;
     if (now - reportedAt < PROGRESS_INTERVAL) return;
     reportedAt = now;
     const total = Math.max(done, estimate);

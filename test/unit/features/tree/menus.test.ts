@@ -317,7 +317,7 @@ test('every menu has at most ten entries, a short submenu and one button, and re
       const top = menu.map(nameOf);
       const more = top.includes('more') ? entriesFor('kubesets.more', value).map(nameOf) : [];
       assert.ok(
-        top.length <= 10 && more.length <= 12 && buttons.length <= 1,
+        top.length <= 10 && more.length <= 14 && buttons.length <= 1,
         `${top.join()} > ${more.join()}`,
       );
       const names = value

@@ -112,7 +112,7 @@ describe('both commands refuse', () => {
 describe('Back Up', () => {
   it('says that the set stops, and that the backup has the password, but not which', async () => {
     const plan = await database().plan(backingUp);
-    assert.match(textOf(plan), /db is stopped meanwhile\..* The backup has the password/);
+    assert.match(textOf(plan), /db will be stopped meanwhile\..* The backup has the password/);
     assert.doesNotMatch(planText(plan) + textOf(plan), /first-secret/);
     assert.deepEqual((await backUpStep(database())).passwords, { POSTGRES_PASSWORD: 'first-secret' });
   });
@@ -131,6 +131,14 @@ describe('Back Up', () => {
       'READER',
     ]);
     assert.match(textOf(await api.plan(restoring(await fakeBackup()))), /lacks a password of this set/);
+  });
+
+  it('makes Scale warn, because it may still be running', async () => {
+    const api = database({ ...postgres(), replicas: 0 });
+    const note = 'generation=1,uid=db,operation=backup,restart=2,run=x';
+    api.put('StatefulSet', 'db', { metadata: { annotations: { 'kubesets/stopped': note } } });
+    assert.match(textOf(await api.plan({ type: 'scale', set: db, replicas: 2 })), /If that is still running/);
+    assert.doesNotMatch(textOf(await api.plan(backingUp)), /If that is still running/);
   });
 
   it('saves retained claims, too, and none of a set with a similar name', async () => {
@@ -194,8 +202,8 @@ describe('Back Up', () => {
 describe('Restore', () => {
   it('says whose data it replaces, with the origin and age of the backup', async () => {
     const plan = await database().plan(restoring(await fakeBackup()));
-    assert.match(textOf(plan), /data-db-0, data-db-1 is replaced with the backup of db in ctx .* 3h old/);
-    assert.deepEqual([isDangerous(plan), secretsOf(plan)], [true, []]);
+    assert.match(textOf(plan), /its 2 claims is replaced with the backup of db in ctx .* 3h old/);
+    assert.deepEqual([isDangerous(plan), secretsOf(plan), plan.kept], [true, [], []]);
   });
 
   const edit = (name: string, change: (text: string) => string) => (folder: string) =>

@@ -32,7 +32,11 @@ export class Installation {
     this.set = { kind: 'StatefulSet', namespace, name } as const;
     this.#cluster = cluster;
     this.#user = colleague(t, cluster, namespace);
-    this.#text = scaffold(system, { name, namespace, topology: String(members) }, randomBytes).text;
+    this.#text = scaffold(
+      system,
+      { name, namespace, ...(members > 1 && { replicas: 'replicaSet' }) },
+      randomBytes,
+    ).text;
     this.#claims = Array.from({ length: members }, (_, ordinal) => `data-${name}-${ordinal}`);
     t.after(() => cluster.removeNamespace(namespace));
   }

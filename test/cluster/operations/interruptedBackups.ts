@@ -155,7 +155,9 @@ export async function interrupt(
   await untilRunning();
   const logOf = (pod: string) => cluster.must(['logs', '-n', namespace, pod]);
   const seen = await Promise.all(
-    ['db-0', 'db-1'].map((pod) => eventually('a checksum', async () => (await logOf(pod)).slice(0, 32))),
+    ['db-0', 'db-1'].map((pod) =>
+      eventually('a checksum', async () => (await logOf(pod)).slice(0, 32) || false),
+    ),
   );
   assert.deepEqual([seen, await marks()], [saved, 0]);
   await rm(place, { recursive: true });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test, type TestContext } from 'node:test';
+import type { V1Pod } from '@kubernetes/client-node';
 import { type Cluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { busybox } from '../../../dev/cluster/realNode/images/busybox/image.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
@@ -133,9 +134,15 @@ describe('the second pod of a node', { skip }, () => {
   }
 
   test('Delete Pod and Roll Back say which pod they delete, and leave the other one alone', async (t) => {
-    const { worker, setRow, podRows, breakUpdate, follow } = await setUp(t);
+    const { namespace, worker, setRow, podRows, breakUpdate, follow } = await setUp(t);
     const deps = commandDeps(worker);
     const { old, crashing } = await breakUpdate();
+    // A plan sees no crash while the container runs, and its first restart comes without a back-off.
+    await eventually('the second crash', async () => {
+      const pod = await cluster.get<V1Pod>('pod', crashing.pod.ref.name, namespace);
+      const { restartCount = 0, state } = pod?.status?.containerStatuses?.[0] ?? {};
+      return restartCount > 0 && !state?.running;
+    });
     const [ofOld] = await answering([], () => deletePod(deps, { row: old }));
     assert.ok(ofOld.text.startsWith(`Delete pod ${old.pod.ref.name} in `), ofOld.text);
     assert.match(ofOld.text, /[?\n] ?collector on real-1 probably won't come back/);

@@ -51,7 +51,8 @@ export function shouldStop(plan: Plan): boolean {
   if (mayLoseData(plan) || findRefusal(plan)) return true;
   const stopsQuorum = plan.risks.some((risk) => risk.code === 'no-ready-pod' && risk.isQuorum);
   return (
-    plan.drain !== undefined && (stopsQuorum || hasRisk(plan, 'drain-blocked', 'majority', 'drain-force'))
+    plan.drain !== undefined &&
+    (stopsQuorum || hasRisk(plan, 'drain-blocked', 'majority', 'drain-force', 'drain-fails-job'))
   );
 }
 

@@ -41,7 +41,15 @@ export const planRequests = {
   readSet: request<{ set: SetRef }, Json<V1StatefulSet>>('set/read'),
   /** @throws UserError (`conflict`) if the set is gone */
   readCounts: request<{ set: SetRef }, PodCounts>('set/counts'),
+  /** Returns the members of StatefulSets that aren't ready. */
+  readUnready: request<{ target: ClusterRef; sets: readonly ObjectRef[] }, readonly UnreadyPod[]>(
+    'set/unready',
+  ),
 };
+
+export interface UnreadyPod extends ObjectRef {
+  readonly why: string;
+}
 
 export interface DeletedObjects {
   readonly cluster: ClusterRef;

@@ -29,6 +29,7 @@ import {
   planRequests,
   type RunRequest,
 } from './protocol.ts';
+import { readUnready } from './nodes/readUnready.worker.ts';
 import { readCounts } from './scale/readCounts.worker.ts';
 import { savedSetChanged } from './volumes/protocol.ts';
 
@@ -89,6 +90,10 @@ export function servePlans(services: ViewServices, features: Features): void {
   router.on(planRequests.readCounts, async ({ set }, signal) => {
     const { client } = await sessions.openForCluster(set);
     return readCounts(repeating(client), set, signal);
+  });
+  router.on(planRequests.readUnready, async ({ target, sets }, signal) => {
+    const { client } = await sessions.openForCluster(target);
+    return readUnready(repeating(client), sets, signal);
   });
 }
 

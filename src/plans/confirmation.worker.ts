@@ -39,7 +39,7 @@ export interface Confirmation extends Pick<Confirmed, 'terms' | 'sparedPods'> {
 /** Returns the terms of a plan, and the check of an earlier confirmation against them. Reads nothing. */
 export function confirmationOf({ healed }: Prediction, risks: readonly Risk[], draft: Draft): Confirmation {
   const described = risks.map(describeRisk);
-  const terms = [
+  const terms: readonly Term[] = [
     ...deletedData(healed),
     ...described.flatMap(dataRiskTerms),
     ...described.flatMap(dangerTerms),
@@ -49,6 +49,7 @@ export function confirmationOf({ healed }: Prediction, risks: readonly Risk[], d
     ...overwrittenFields(healed),
     ...stagedTemplates(healed),
     ...draftTerms(draft),
+    ...(draft.terms ?? []),
     ...described.flatMap(keptNamespaceTerms),
   ];
   const podsWithData = described.some(affectsEachPod)

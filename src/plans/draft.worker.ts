@@ -18,6 +18,12 @@ export interface Draft extends Pick<Plan, 'outcomes' | 'drain' | 'debugContainer
   /** The objects of a manifest before and after the plan. Their Secret values must stay in the worker. */
   readonly trials?: readonly Trial[] | undefined;
   readonly risks?: readonly Risk[];
+  /** What else the user confirms. A later plan with a key that wasn't confirmed or covered asks again. */
+  readonly terms?: readonly {
+    readonly key: string;
+    readonly covers: readonly string[];
+    readonly news: string;
+  }[];
   readonly kept?: readonly ObjectRef[];
   /** The one command that does what all `apply` or `evictPod` steps do. */
   readonly command?: KubectlCommand;

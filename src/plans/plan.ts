@@ -23,6 +23,12 @@ export interface PlannedStep extends Pick<Step, 'type' | 'object'> {
 
 export type DescribedEffect = Omit<Effect, 'changes'> & { readonly changes?: readonly FieldChange[] };
 
+/** What wasn't checked for the successors of some pods. `lists` has the resources that weren't read instead. */
+export interface Doubt {
+  readonly type: 'return' | 'lists' | 'scheduler' | 'rule' | 'limit' | 'rivals';
+  readonly names: readonly string[];
+}
+
 /** How a drain goes, if nothing heals. If it can't finish, the plan has the risk `drain-blocked`. */
 export interface Drain {
   readonly node: string;
@@ -31,7 +37,13 @@ export interface Drain {
   readonly held: readonly ObjectRef[];
   /** The pods that can't start until the node is uncordoned, including those of an earlier drain. */
   readonly waiting: readonly ObjectRef[];
-  /** The StatefulSets that lose a ready pod, at least for a while. */
+  /** The pods that another node would take if it had room. */
+  readonly crowdedOut: readonly ObjectRef[];
+  /** The pods elsewhere that are still starting, and that an eviction waits for. */
+  readonly starting: readonly ObjectRef[];
+  /** Why it isn't certain that the drain finishes. */
+  readonly doubt: Doubt | undefined;
+  /** The StatefulSets with a ready pod on the node. `fewest` is the minimum that the drain keeps. */
   readonly sets: readonly (Availability & { readonly replicas: number })[];
 }
 

@@ -161,7 +161,7 @@ export async function assess(
   // A custom resource can take seconds to read, so this comes before the last look at pods and claims.
   const related = await readRelatedObjects(snapshot, outcome.healed);
   const needsLastLook =
-    !options?.skipsDependents && !options?.isPreview && outcome.healed.model.drainedNode === undefined;
+    !options?.skipsDependents && !options?.isPreview && outcome.healed.model.cordoned.size === 0;
   if (needsLastLook) {
     await snapshot.reloadPodsAndClaims();
     outcome = await predict(snapshot, steps, options);

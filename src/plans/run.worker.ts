@@ -91,7 +91,7 @@ async function runInOrder(
       (_forecast, { resource }) => resource !== types.Volume.resource && !wasUnread(plan, resource),
     );
     assertNoMoreLoss(forecast, plan);
-    const needsSuccessor = step.type === 'replacePod' || (step.type === 'evictPod' && step.awaitsSuccessor);
+    const needsSuccessor = step.type === 'replacePod' || (step.type === 'evictPod' && step.hasSuccessor);
     if (needsSuccessor) assertComesBack(step.object, forecast, plan);
     if (!isDirect) predictionTime = clock.now();
   };

@@ -259,9 +259,11 @@ async function restartAll(
 export function testCauses(cluster: Cluster, folder: string, timeout: number): void {
   const cases = causeCases(folder);
   let seen: Promise<AllAnswers> | undefined;
+  // The first test that runs also plays all cases, waits for their causes, and restarts their pods.
+  const options = { timeout: 4 * timeout };
   for (const one of cases) {
     const answers = async () => answersAbout(one, await (seen ??= playAll(cluster, cases, timeout)));
-    test(`names the cause of ${one.namespace}`, async (t) => {
+    test(`names the cause of ${one.namespace}`, options, async (t) => {
       const { admin: own } = await answers();
       const summaries = [...new Set(own.map(headline))].join(' | ');
       t.diagnostic(summaries);
@@ -275,14 +277,18 @@ export function testCauses(cluster: Cluster, folder: string, timeout: number): v
           assert.match(severity, new RegExp(pattern));
       assertAdvice(one, own);
     });
-    test(`gives a user with one namespace the same answer about ${one.namespace}, or admits a gap`, async (t) => {
-      const own = await answers();
-      t.diagnostic([...new Set(own.viewer.map(headline))].join(' | '));
-      assert.ok(agree(one, own), JSON.stringify({ admin: own.admin.at(-1), viewer: own.viewer.at(-1) }));
-      assertAdvice(one, own.viewer);
-    });
+    test(
+      `gives a user with one namespace the same answer about ${one.namespace}, or admits a gap`,
+      options,
+      async (t) => {
+        const own = await answers();
+        t.diagnostic([...new Set(own.viewer.map(headline))].join(' | '));
+        assert.ok(agree(one, own), JSON.stringify({ admin: own.admin.at(-1), viewer: own.viewer.at(-1) }));
+        assertAdvice(one, own.viewer);
+      },
+    );
   }
-  test('still names each cause after a restart', async (t) => {
+  test('still names each cause after a restart', options, async (t) => {
     const { admin, restarted } = await (seen ??= playAll(cluster, cases, timeout));
     const staying = cases.filter((one) => staysAfterRestart(one, admin));
     t.diagnostic(`${staying.length} of ${cases.length} cases`);

@@ -5,5 +5,4 @@ export const fakeWatches: EvictionWatches = {
   untilPeersAreReady: () => Promise.resolve(),
   expectBudget: () => () => Promise.resolve(),
   untilGone: () => Promise.resolve(),
-  untilSuccessorIsReady: () => Promise.resolve(),
 };

@@ -74,9 +74,18 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
     const affected = new Set([...model.changed.keys()].map(({ uid }) => uid));
     const isRelevant = (item: SimulatedObject): boolean =>
       affected.has(item.uid) || isPod(item) || 'metadata' in item.raw;
-    const { nodes, hasAllNodes, unchecked, checkResults, minorVersion, date } = snapshot;
+    const { nodes, podsByNode, hasAllNodes, unchecked, checkResults, minorVersion, date } = snapshot;
     const items = new Map([...snapshot.items].filter(([, item]) => isRelevant(item)));
-    const state: ClusterState = { items, nodes, hasAllNodes, unchecked, checkResults, minorVersion, date };
+    const state: ClusterState = {
+      items,
+      nodes,
+      podsByNode,
+      hasAllNodes,
+      unchecked,
+      checkResults,
+      minorVersion,
+      date,
+    };
     const candidates = objects.filter((item) => !isClaim(item) || !item.isTerminating);
     const { steps, kept = [] } = keepingData(state, candidates);
     return { steps, kept: [...kept, ...remaining(secrets, steps)], risks };

@@ -1,16 +1,20 @@
 import * as vscode from 'vscode';
 import { hasCode } from '../../base/errors.ts';
 import { notify } from '../../host/notify.ts';
-import { objectsText } from '../../plans/model/changeText.ts';
+import { namesText, objectsText } from '../../plans/model/changeText.ts';
 import { nameKey } from '../../plans/model/item.ts';
 import { stepObjects } from '../../plans/model/refs.ts';
 import type { Plan } from '../../plans/plan.ts';
 import { type ConfirmDeps, confirmPlan, requestPlan } from '../confirm.ui.ts';
+import { planRequests, type UnreadyPod } from '../protocol.ts';
+import { sentences } from '../../plans/dialog/riskType.ts';
+import { clusterRef } from '../../state/objects/refs.ts';
 import { selectedNodes } from './cordon.ui.ts';
 
 export async function drainNode(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const [node] = await selectedNodes(deps, [arg], vscode.l10n.t('Drain'));
   const { name } = node;
+  let [hasBegun, isCordoned] = [false, false];
   const confirmed = await confirmPlan(deps, {
     target: node,
     operation: { type: 'drain', node: name },
@@ -20,11 +24,27 @@ export async function drainNode(deps: ConfirmDeps, arg?: unknown): Promise<void>
     name,
     progressTitle: (context) => vscode.l10n.t('Draining {0} in {1}', name, context),
     canRetry: true,
+    onPlan: (plan) => void (isCordoned = plan.drain?.isCordoned === true),
+    onProgress({ done }) {
+      hasBegun = true;
+      isCordoned ||= done > 0;
+    },
+  }).catch((error: unknown) => {
+    if (hasBegun && isCordoned && hasCode(error, 'cancelled'))
+      void notify(
+        'information',
+        vscode.l10n.t('Node {0} stays cordoned. Run Drain to go on, or Uncordon.', name),
+      );
+    throw error;
   });
   try {
     // A pod can have arrived before the cordon, or tolerate it.
-    const { plan } = await requestPlan(deps, node, { type: 'drain', node: name, onlyPreviews: true });
-    reportResult(name, confirmed, plan);
+    const sets = confirmed.drain?.sets.map(({ set }) => set) ?? [];
+    const [{ plan }, unready] = await Promise.all([
+      requestPlan(deps, node, { type: 'drain', node: name, onlyPreviews: true }),
+      deps.worker.request(planRequests.readUnready, { target: clusterRef(node), sets }),
+    ]);
+    reportResult(name, confirmed, plan, unready);
   } catch (error) {
     // An autoscaler removes a node as soon as it is empty.
     if (!hasCode(error, 'not-found')) throw error;
@@ -32,7 +52,7 @@ export async function drainNode(deps: ConfirmDeps, arg?: unknown): Promise<void>
   }
 }
 
-function reportResult(node: string, confirmed: Plan, current: Plan): void {
+function reportResult(node: string, confirmed: Plan, current: Plan, unready: readonly UnreadyPod[]): void {
   const remaining = stepObjects(current.steps, 'evictPod');
   if (!current.drain?.isCordoned)
     return void notify(
@@ -50,13 +70,16 @@ function reportResult(node: string, confirmed: Plan, current: Plan): void {
   // The controllers may not have created these pods yet.
   const all = [...(confirmed.drain?.waiting ?? []), ...current.drain.waiting];
   const waiting = [...new Map(all.map((pod) => [nameKey(pod), pod])).values()];
-  const text = vscode.l10n.t('Node {0} is drained: only pods of DaemonSets and static pods are left.', node);
-  void notify(
-    'information',
-    waiting.length === 0
-      ? text
-      : `${text} ${vscode.l10n.t('Waiting for Uncordon: {0}.', objectsText(waiting))}`,
+  const { crowdedOut = [] } = confirmed.drain ?? {};
+  const named = new Set([...waiting, ...crowdedOut].map(nameKey));
+  const others = unready.filter((pod) => !named.has(nameKey(pod))).map(({ name, why }) => `${name} (${why})`);
+  const text = sentences(
+    vscode.l10n.t('Node {0} is drained: only pods of DaemonSets and static pods are left.', node),
+    waiting.length > 0 && vscode.l10n.t('Waiting for Uncordon: {0}.', objectsText(waiting)),
+    crowdedOut.length > 0 && vscode.l10n.t('Waiting for room: {0}.', objectsText(crowdedOut)),
+    others.length > 0 && vscode.l10n.t('Not ready yet: {0}.', namesText(others)),
   );
+  void notify('information', text);
 }
 
 export async function previewDrain(deps: ConfirmDeps, arg?: unknown): Promise<void> {

@@ -1,6 +1,7 @@
 import type { V1Pod } from '@kubernetes/client-node';
 import { hasCode } from '../../base/errors.ts';
 import { ifExists, METADATA, typedClients } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import {
   controllerOf,
@@ -25,7 +26,7 @@ interface Verdict {
 }
 
 /** Returns the UIDs of the pods that kubectl evicts, the options that it needs, and a risk for each. */
-export async function filterPods(snapshot: Snapshot, podsOnNode: readonly V1Pod[]) {
+export async function filterPods(snapshot: Snapshot, podsOnNode: readonly Json<V1Pod>[]) {
   const verdicts: Verdict[] = [];
   await inParallel(
     [...podsOnNode.entries()],
@@ -51,10 +52,7 @@ export async function filterPods(snapshot: Snapshot, podsOnNode: readonly V1Pod[
   return { uids, options, risks };
 }
 
-async function judge(
-  snapshot: Snapshot,
-  { metadata, spec = { containers: [] }, status }: V1Pod,
-): Promise<Verdict> {
+async function judge(snapshot: Snapshot, { metadata, spec = {}, status }: Json<V1Pod>): Promise<Verdict> {
   const pod = metadataItem(types.Pod, { metadata });
   const isMirror = isMirrorPod(metadata);
   // kubectl evicts finished pods without any option.
@@ -71,7 +69,7 @@ async function judge(
   }
   // From here on, a DaemonSet's pod is an orphan.
   if (isMirror) return { pod, isEvicted: false, needsForce: isDaemon };
-  const emptyDirs = spec.volumes?.filter(({ emptyDir }) => emptyDir).map(({ name }) => name);
+  const emptyDirs = spec.volumes?.filter(({ emptyDir }) => emptyDir).map(({ name = '' }) => name);
   return { pod, isEvicted: true, needsForce: isDaemon || !controller, emptyDirs };
 }
 

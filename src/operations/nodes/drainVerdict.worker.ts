@@ -1,12 +1,24 @@
+import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
 import type { DrainBlocker } from '../../plans/dialog/drainRiskTypes.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
-import { blockingBudgets, isCovered } from '../../plans/model/budgets.ts';
-import { controllerOf, type PodItem, refOf, types } from '../../plans/model/item.ts';
+import { blockingBudgets, isCovered, syncFailure } from '../../plans/model/budgets.ts';
+import type { Draft } from '../../plans/draft.worker.ts';
+import type { Obstacle } from '../../plans/model/checks.ts';
+import type { ObjectRef } from '../../plans/model/refs.ts';
+import {
+  controllerOf,
+  hasCustomGroup,
+  isOwnedBy,
+  type PodItem,
+  refOf,
+  type SetItem,
+  types,
+} from '../../plans/model/item.ts';
 import type { Model } from '../../plans/model/model.ts';
 import { isAvailable } from '../../plans/model/sets.ts';
 import type { Drain } from '../../plans/plan.ts';
-import { computeAvailability } from '../../plans/simulation/availability.ts';
+import { readyPods } from '../../plans/simulation/availability.ts';
 import { blockedPods } from '../../plans/simulation/blockedPods.ts';
 import type { Future } from '../../plans/simulation/future.ts';
 import type { EvictPodStep } from '../../plans/steps/evictPod.worker.ts';
@@ -26,26 +38,84 @@ function remainingPods({ steps, model }: Future): readonly RemainingPod[] {
   });
 }
 
+/** `steps` have their minimums. `waitingAlready` are the pods that an earlier drain has left without a node. */
 export function summarizeDrain(
   expected: Future,
+  steps: readonly EvictPodStep[],
   waitingAlready: readonly PodItem[],
-): Pick<Drain, 'held' | 'waiting' | 'sets'> {
+): Omit<Drain, 'node' | 'isCordoned' | 'doubt'> {
   const { model, rollouts } = expected;
   const held = remainingPods(expected).filter(({ pod }) => !model.changeOf(pod).isDeleted);
-  const waiting = rollouts.flatMap((rollout) =>
-    [...blockedPods(rollout).values()]
-      .filter(({ awaitsUncordon }) => awaitsUncordon)
-      .map(({ name }) => ({ ...types.Pod, namespace: rollout.set.namespace, name })),
+  const members = rollouts.flatMap((rollout) =>
+    [...blockedPods(rollout).values()].map((pod) => ({
+      ...pod,
+      ...types.Pod,
+      namespace: rollout.set.namespace,
+    })),
   );
-  const replicas = new Map(rollouts.map(({ set }) => [set.uid, set.raw.spec?.replicas ?? 1]));
-  const sets = computeAvailability(expected)
-    .filter(({ set, now, fewest }) => set.kind === 'StatefulSet' && fewest < now)
-    .map((entry) => ({ ...entry, replicas: replicas.get(entry.set.uid ?? '') ?? 1 }));
+  const blocked = [...members, ...strandedPods(model)].filter(({ awaitsUncordon }) => awaitsUncordon);
+  const lastEviction = model.timeline.findLastIndex(({ change }) => change < 0);
+  const starting = model.timeline.filter(
+    ({ pod, change }, at) => change > 0 && at < lastEviction && model.original(pod),
+  );
   return {
     held: held.map(({ pod }) => refOf(pod)),
-    waiting: [...waiting, ...waitingAlready].map(refOf),
-    sets,
+    waiting: [...blocked.filter(({ lacksRoom }) => !lacksRoom), ...waitingAlready].map(refOf),
+    crowdedOut: blocked.filter(({ lacksRoom }) => lacksRoom).map(refOf),
+    starting: starting.map(({ pod }) => refOf(pod)),
+    sets: minimumsOf(model, steps),
   };
+}
+
+function strandedPods(model: Model): readonly (ObjectRef & Obstacle)[] {
+  return [...model.stranded].map(([uid, obstacle]) => ({
+    ...refOf(model.state.items.get(uid) as PodItem),
+    ...obstacle,
+  }));
+}
+
+function minimumsOf(model: Model, steps: readonly EvictPodStep[]): Drain['sets'] {
+  const ofReadyPods = steps.filter(({ object }) => model.wasServing(object as PodItem));
+  return [...Map.groupBy(ofReadyPods, ({ set }) => set?.uid)].flatMap(([uid, own]) => {
+    const set = model.state.items.get(uid ?? '') as SetItem | undefined;
+    if (!set) return [];
+    const counts = own.flatMap(({ minimums }) => minimums.find((one) => one.set.uid === uid)?.ready ?? []);
+    const { now } = readyPods(model, (pod) => isOwnedBy(pod, set));
+    return { set: refOf(set), now, fewest: Math.min(...counts), replicas: set.raw.spec?.replicas ?? 1 };
+  });
+}
+
+/** A lower minimum needs a new confirmation. The loss of one member is what any drain costs. */
+export function minimumTerms({ sets }: Pick<Drain, 'sets'>): Draft['terms'] {
+  return sets
+    .filter(({ fewest, replicas }) => fewest < replicas - 1)
+    .map(({ set, fewest, replicas }) => {
+      const [key = '', ...covers] = Array.from(
+        { length: replicas - fewest },
+        (_, more) => `minimum ${set.uid} ${fewest + more}`,
+      );
+      return {
+        key,
+        covers,
+        news: l10n.t('Only {0} of {1} pods of {2} stay ready.', fewest, replicas, set.name),
+      };
+    });
+}
+
+/** The engine has these risks only for the pods of sets. */
+export function strandedRisks({ model }: Future): readonly Risk[] {
+  return strandedPods(model).map(({ name, namespace, reason, awaitsUncordon, lacksRoom }) => ({
+    code: 'obstacle',
+    reason,
+    lacksNode: true,
+    awaitsUncordon,
+    lacksRoom,
+    set: name,
+    namespace,
+    daemonSet: undefined,
+    positions: [name],
+    isLost: true,
+  }));
 }
 
 /** Returns a risk for each thing that keeps pods on the node. A group's first pod holds up the others. */
@@ -59,13 +129,10 @@ export function blockerRisks(expected: Future): readonly Risk[] {
         isSameJson(blocker, all[0]?.blocker) && (blocker.type !== 'termination' || pod.isTerminating),
     );
   });
-  const returning = model.newPods
-    .filter(
-      (pod) =>
-        (pod.node ?? model.assumedNodes.get(pod)) === model.drainedNode &&
-        controllerOf(pod)?.kind === 'StatefulSet',
-    )
-    .map((pod) => ({ pod, blocker: { type: 'return' } as const }));
+  const pinned = model.newPods.filter((pod) => controllerOf(pod)?.kind === 'StatefulSet');
+  const returning = [...model.assumedNodes, ...pinned.map((pod) => [pod, pod.node ?? ''] as const)]
+    .filter(([, node]) => model.cordoned.has(node))
+    .map(([pod]) => ({ pod, blocker: { type: 'return' } as const }));
   const byBlocker = Map.groupBy([...held, ...returning], ({ blocker, pod }) =>
     JSON.stringify([blocker, pod.namespace]),
   );
@@ -80,8 +147,29 @@ function findBlocker(model: Model, { step, pod }: RemainingPod): DrainBlocker {
   const [budget] = budgets;
   if (budgets.length > 1) return { type: 'budgets', budgets: budgets.map(({ name }) => name) };
   if (!budget) return { type: 'termination', isNodeDown: model.isStuck(pod) };
-  const unready = model.pods.filter((one) => isCovered(one, budget) && !isAvailable(one) && !one.hasEnded);
-  const tied = unready.filter((one) => model.obstacles.get(one)?.awaitsUncordon);
+  const covered = model.pods.filter((one) => isCovered(one, budget));
+  const problem = syncFailure(budget);
+  if (problem !== undefined) {
+    const owners = covered.flatMap((one) => controllerOf(one) ?? []).filter(({ kind }) => kind === 'Job');
+    return {
+      type: 'syncFailed',
+      budget: budget.name,
+      problem,
+      jobs: [...new Set(owners.map(({ name = '' }) => name))],
+    };
+  }
+  const unready = covered.filter((one) => !isAvailable(one) && !one.hasEnded);
+  const gone = [...model.stranded.keys()].map((uid) => model.state.items.get(uid) as PodItem);
+  const obstacleOf = (one: PodItem) => model.obstacles.get(one) ?? model.stranded.get(one.uid);
+  const tied = [...unready, ...gone.filter((one) => isCovered(one, budget))].filter(
+    (one) => obstacleOf(one)?.awaitsUncordon,
+  );
   const awaited = (tied.length > 0 ? tied : unready).map(({ name }) => name);
-  return { type: 'budget', budget: budget.name, awaited, isDeadlock: tied.length > 0 };
+  const isLocal = (one: PodItem): boolean => model.claimsOf(one).some((claim) => model.volumeTermsOf(claim));
+  const hasOperator = [budget, pod].some(({ owners }) =>
+    owners.some(({ apiVersion = '' }) => hasCustomGroup({ apiVersion })),
+  );
+  const mayGetNode = tied.length > 0 && !tied.some(isLocal);
+  const unless = mayGetNode ? 'node' : awaited.length === 0 && hasOperator ? 'operator' : undefined;
+  return { type: 'budget', budget: budget.name, awaited, isDeadlock: tied.length > 0, unless };
 }

@@ -2,12 +2,13 @@ import type { V1PodDisruptionBudget } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
+import { memo } from '../../base/memo.ts';
 import { sentence } from '../../base/text.ts';
 import { until } from '../../base/waiting.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Delta, Json, RawObject } from '../../kube/api/types.ts';
 import { changedObjects, ResourceWatch, type WatchOptions } from '../../kube/api/watch.ts';
-import type { EvictionWait, EvictionWatches } from '../../plans/steps/stepHandler.ts';
+import type { EvictionWait, EvictionWatches, Minimum } from '../../plans/steps/stepHandler.ts';
 import { stateText } from '../../state/causes/reasonText.ts';
 import { isSettling } from '../../state/members/podState.ts';
 import type { Session } from '../../state/session/session.ts';
@@ -22,6 +23,8 @@ import { memberStateText } from '../../views/text/podText.ts';
 const TICK_MS = 1_000;
 /** The longest pause (ms) before a deferred eviction is tried again. Webhooks can't be watched. */
 const RETRY_MS = 5_000;
+/** The topics that are no UID and no namespace. Each wait has the second one. */
+const [MEMBERS, ANYTHING] = ['(members)', '(anything)'];
 const MEMBER_RESOURCES = ['statefulsets', 'pods'] as const;
 
 /** Why a wait goes on: a member, a text, or both. */
@@ -34,7 +37,8 @@ interface Delay {
 export class SessionEvictionWatches implements EvictionWatches, Disposable {
   readonly #services: ViewServices;
   readonly #session: Session;
-  readonly #changed = new Emitter<void>();
+  /** By topic: a pod's UID, the namespace of a budget, or one of the constants. */
+  readonly #changes = new Map<string, Emitter<void>>();
   readonly #disposables = new DisposableStore();
   readonly #started = new Set<string>();
   readonly #watches: Pick<ResourceWatch<unknown>, 'state'>[] = [];
@@ -50,20 +54,18 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
     this.#session = session;
   }
 
-  untilPeersAreReady(wait: EvictionWait, count: number): Promise<void> {
-    return this.#untilMembers(wait, (members) => {
-      const ownRow = members.find((row) => row.pod?.ref.uid === wait.pod.uid);
-      const peers = members.filter((row) => row !== ownRow);
-      if (ownRow?.state !== 'ready' || peers.filter(isReady).length >= count) return undefined;
-      return peers.find((row) => !isReady(row));
+  untilPeersAreReady(wait: EvictionWait, minimums: readonly Minimum[]): Promise<void> {
+    const isOwn = (row: OrdinalRow): boolean => row.pod?.ref.uid === wait.pod.uid;
+    return this.#until(wait, [MEMBERS], () => {
+      const own = this.#membersOf(wait.set);
+      if (!own) return { text: waitingText(wait.pod.name, l10n.t('Loading…')) };
+      if (own.find(isOwn)?.state !== 'ready') return undefined;
+      const [member] = minimums.flatMap(({ set, ready }) => {
+        const peers = this.#membersOf(set)?.filter((row) => !isOwn(row)) ?? [];
+        return peers.filter(isReady).length >= ready ? [] : peers.filter((row) => !isReady(row));
+      });
+      return member && { member };
     });
-  }
-
-  untilSuccessorIsReady(wait: EvictionWait): Promise<void> {
-    const { name, uid } = wait.pod;
-    return this.#untilMembers(wait, (members) =>
-      members.find((row) => row.name === name && (row.pod?.ref.uid === uid || !isReady(row))),
-    );
   }
 
   untilGone(wait: EvictionWait, node: string): Promise<void> {
@@ -71,12 +73,17 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
     const query = { fieldSelector: `spec.nodeName=${node}` };
     const trim = (raw: unknown): string => (raw as RawObject).metadata?.uid ?? '';
     this.#watch({ path: apiPath('v1', 'pods', {}), query, trim }, (delta) => {
-      if (delta.type === 'replace') this.#podUids = new Set(delta.objects);
-      if (delta.type === 'remove') this.#podUids?.delete(delta.uid);
+      if (delta.type === 'replace') {
+        this.#podUids = new Set(delta.objects);
+        this.#topic(ANYTHING).fire();
+      } else if (delta.type === 'remove') {
+        this.#podUids?.delete(delta.uid);
+        this.#topic(delta.uid).fire();
+      }
     });
-    return this.#until(wait, () => {
+    return this.#until(wait, [uid], () => {
       if (this.#podUids?.has(uid) === false) return undefined;
-      const member = this.#membersOf(wait)?.find(
+      const member = this.#membersOf(wait.set)?.find(
         (row) => row.pod?.ref.uid === uid && row.state === 'terminating',
       );
       return member ? { member } : { text: waitingText(name, stateText('terminating')) };
@@ -92,34 +99,22 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
       const trim = (raw: unknown): number =>
         (raw as Json<V1PodDisruptionBudget>).status?.disruptionsAllowed ?? 0;
       this.#watch({ path, trim }, (delta) => {
-        if (delta.type === 'remove' || changedObjects(delta).some((allowed) => allowed > 0))
-          this.#openings.set(namespace, openings() + 1);
+        if (delta.type !== 'remove' && !changedObjects(delta).some((allowed) => allowed > 0)) return;
+        this.#openings.set(namespace, openings() + 1);
+        this.#topic(namespace).fire();
       });
       const { clock } = this.#session.client;
       const deadline = clock.now() + RETRY_MS;
-      return this.#until(wait, () => {
+      return this.#until(wait, [namespace], () => {
         if (openings() > before || clock.now() >= deadline) return undefined;
-        const member = this.#membersOf(wait)?.find((row) => row.pod?.ref.uid !== uid && !isReady(row));
+        const member = this.#membersOf(wait.set)?.find((row) => row.pod?.ref.uid !== uid && !isReady(row));
         return { member, text: member ? rejection : l10n.t('Waiting to evict {0}: {1}', name, rejection) };
       });
     };
   }
 
-  /** Waits as long as `findAwaited` returns a member. */
-  #untilMembers(
-    wait: EvictionWait,
-    findAwaited: (members: readonly OrdinalRow[]) => OrdinalRow | undefined,
-  ): Promise<void> {
-    return this.#until(wait, () => {
-      const members = this.#membersOf(wait);
-      if (!members) return { text: waitingText(wait.pod.name, l10n.t('Loading…')) };
-      const member = findAwaited(members);
-      return member && { member };
-    });
-  }
-
   /** Returns undefined until the members are listed. */
-  #membersOf({ set: ref }: EvictionWait): readonly OrdinalRow[] | undefined {
+  #membersOf(ref: EvictionWait['set']): readonly OrdinalRow[] | undefined {
     if (!ref) return [];
     if (!this.#session.listed(MEMBER_RESOURCES, ref.namespace ?? '')) return undefined;
     const set = this.#session.store.set(ref.uid ?? '');
@@ -128,33 +123,47 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
     return everyMemberRow(set, sources).filter((row) => row.type === 'ordinal');
   }
 
-  /** Waits as long as `findDelay` returns something, and reports it. */
-  async #until(wait: EvictionWait, findDelay: () => Delay | undefined): Promise<void> {
+  #topic(name: string): Emitter<void> {
+    return memo(this.#changes, name, () => new Emitter());
+  }
+
+  /** Waits as long as `findDelay` returns something, and reports it. Only `topics` and the time wake it. */
+  async #until(
+    wait: EvictionWait,
+    topics: readonly string[],
+    findDelay: () => Delay | undefined,
+  ): Promise<void> {
     const session = this.#session;
     const { namespace } = wait.set ?? {};
     // The window may show another context or namespace.
     if (namespace)
       this.#once(`namespace ${namespace}`, () => this.#services.sessions.keepAlive(session, namespace));
-    this.#once('store', () => session.store.onDidChange(() => this.#changed.fire()));
-    this.#once('session', () => session.onDidChange(() => this.#changed.fire()));
+    this.#once('store', () => session.store.onDidChange(() => this.#topic(MEMBERS).fire()));
+    this.#once('session', () => session.onDidChange(() => this.#topic(MEMBERS).fire()));
     this.#once('time', () => this.#startTicking());
     const isOver = (): boolean => {
       const delay = findDelay();
-      this.#investigate(wait, delay?.member);
+      this.#investigate(wait, delay?.member?.pod?.ref.uid === wait.pod.uid ? undefined : delay?.member);
       if (delay) wait.report(this.#failureText(namespace) ?? delayText(delay));
       return !delay;
     };
-    await until(this.#changed.event, isOver, wait.signal);
+    const onChange = (listener: (value: void) => void): Disposable => {
+      const subscriptions = new DisposableStore();
+      for (const name of [...topics, ANYTHING]) subscriptions.add(this.#topic(name).event(listener));
+      return subscriptions;
+    };
+    await until(onChange, isOver, wait.signal);
   }
 
   /** A cause needs events and volumes, which are otherwise read only for the rows on the screen. */
   #investigate(wait: EvictionWait, member: OrdinalRow | undefined): void {
+    if (member === this.#awaitedMembers.get(wait)) return;
     if (member) this.#awaitedMembers.set(wait, member);
-    else if (!this.#awaitedMembers.delete(wait)) return;
+    else this.#awaitedMembers.delete(wait);
     const session = this.#session;
     const context = { session, clock: session.client.clock, log: this.#services.log };
     this.#investigations ??= this.#disposables.add(
-      new Investigations({ ...context, changed: () => this.#changed.fire() }),
+      new Investigations({ ...context, changed: () => this.#topic(MEMBERS).fire() }),
     );
     this.#investigations.followRows([...this.#awaitedMembers.values()]);
   }
@@ -172,7 +181,7 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
     const { clock } = this.#session.client;
     const tick = (): void => {
       timer = clock.after(TICK_MS, tick);
-      this.#changed.fire();
+      this.#topic(ANYTHING).fire();
     };
     let timer = clock.after(TICK_MS, tick);
     return toDisposable(() => timer.dispose());
@@ -184,10 +193,7 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
   ): void {
     this.#once(options.path, () => {
       const watch = new ResourceWatch({ ...options, client: this.#session.client, log: this.#services.log });
-      watch.onDelta((delta) => {
-        apply(delta);
-        this.#changed.fire();
-      });
+      watch.onDelta(apply);
       this.#watches.push(watch);
       watch.start();
       return toDisposable(() => watch.stop());

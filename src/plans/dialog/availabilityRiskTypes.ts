@@ -431,6 +431,7 @@ function obstacleText(pods: BlockedPods): string {
   const { reason, peer, lacksNode, isLost } = pods;
   const subject = blockedPodsText(pods);
   if (reason.type === 'waitsForOrdinal') return waitingText(subject, reason.pod);
+  if (pods.lacksRoom) return l10n.t('{0} will wait until there is room, or a node is added.', subject);
   if (pods.awaitsUncordon) return l10n.t('{0} will wait until the node is uncordoned.', subject);
   const awaited = awaitedObject(pods);
   if (awaited && isLost) return l10n.t("{0} won't come back until {1} exists.", subject, awaited);

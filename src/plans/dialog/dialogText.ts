@@ -104,8 +104,11 @@ export function dialogText(plan: Plan, { news = [], note, known }: TextOptions =
   const [first, ...extras] = extraLines(plan.extras, podsReturn(plan));
   const { drain } = plan;
   const risks = drain ? remainingRisks(plan) : plan.risks;
-  const opening = sentences(preface, first, drain && verdictText(plan, drain));
-  const warnings = [opening, ...extras, ...seriousLines(plan, risks, known, news[0])].filter(Boolean);
+  const verdict = (drain && verdictText(plan, drain)) ?? '';
+  // The first line goes on with what the title says.
+  const at = risks.some(({ headline }) => headline !== undefined && headline === findHeadline(plan)) ? 1 : 0;
+  const ofRisks = seriousLines(plan, risks, known, news[0]).toSpliced(at, 0, verdict);
+  const warnings = [sentences(preface, first), ...extras, ...ofRisks].filter(Boolean);
   const others = risks
     .filter((risk) => risk.level === 'other' && !isDanger(risk))
     .sort((a, b) => a.rank - b.rank);

@@ -6,7 +6,9 @@ import { defineRisk, type Names, type Objects, sentences } from './riskType.ts';
 /** What keeps pods on a node. */
 export type DrainBlocker =
   /** `awaited` are the pods that have to be ready first. With `isDeadlock`, they wait for the node. */
-  | { type: 'budget'; budget: string; awaited: Names; isDeadlock: boolean }
+  | { type: 'budget'; budget: string; awaited: Names; isDeadlock: boolean; unless?: 'operator' | 'node' }
+  /** The budget's controller can't count its pods, for example because it selects those of `jobs`. */
+  | { type: 'syncFailed'; budget: string; problem: string; jobs: Names }
   | { type: 'budgets'; budgets: Names }
   | { type: 'return' }
   | { type: 'rejection'; problem: string }
@@ -32,6 +34,37 @@ export const drainRiskTypes = {
       l10n.t('No controller will re-create {0}.', objectsText(objects, Infinity, true)),
     brief: ({ objects }) => l10n.t('No controller will re-create {0}.', objectsText(objects, 3, true)),
   }),
+  'drain-fails-job': defineRisk<Objects>({
+    meaning: 'A drain evicts the pod of a Job that has no retry left',
+    level: 'availability',
+    losesData: false,
+    headline: ({ objects }) => l10n.t('Job {0} will fail.', objectsText(objects, 3)),
+    message: ({ objects }) =>
+      sentences(
+        l10n.t('Job {0} will fail.', objectsText(objects, 3)),
+        l10n.t("An eviction counts as a failure, and it won't be retried. Wait until the Job is done."),
+      ),
+  }),
+  'drain-restarts-job': defineRisk<Objects>({
+    meaning: 'A drain evicts the pod of a Job, which starts it again',
+    level: 'other',
+    losesData: false,
+    message: ({ objects }) => l10n.t('These Jobs are interrupted: {0}.', objectsText(objects, 3)),
+  }),
+  'drain-outage': defineRisk<{ names: Names; isLasting: boolean }>({
+    meaning: 'A drain evicts all ready pods of a Deployment',
+    level: 'availability',
+    losesData: false,
+    headline: ({ names, isLasting }) =>
+      isLasting ? l10n.t('No pod of {0} will be ready.', namesText(names, 3)) : undefined,
+    message: ({ names, isLasting }) =>
+      isLasting
+        ? l10n.t('No pod of {0} will be ready.', namesText(names, 3))
+        : l10n.t(
+            'These Deployments have no ready pod until a new one has started: {0}.',
+            namesText(names, 6),
+          ),
+  }),
   'drain-empty-dir': defineRisk<Objects<{ volumes?: Names }>>({
     meaning: 'A drain evicts pods with `emptyDir` volumes. kubectl needs `--delete-emptydir-data`',
     level: 'detail',
@@ -51,7 +84,10 @@ export const drainRiskTypes = {
 };
 
 function blockedHeadline(blocker: DrainBlocker): string {
-  return blocker.type === 'budget' && blocker.awaited.length > 0 && !blocker.isDeadlock
+  if (blocker.type !== 'budget') return l10n.t("The drain can't finish.");
+  if (blocker.unless === 'node') return l10n.t("The drain can't finish, unless a node is added.");
+  if (blocker.unless === 'operator') return l10n.t("The drain can't finish, unless an operator allows it.");
+  return blocker.awaited.length > 0 && !blocker.isDeadlock
     ? l10n.t("The drain can't finish without {0}.", namesText(blocker.awaited, 3))
     : l10n.t("The drain can't finish.");
 }
@@ -61,6 +97,11 @@ function blockerText(blocker: Objects & DrainBlocker): string {
   switch (blocker.type) {
     case 'budget':
       return budgetText(blocker, pods);
+    case 'syncFailed':
+      return sentences(
+        l10n.t('PodDisruptionBudget {0} allows no eviction: {1}', blocker.budget, sentence(blocker.problem)),
+        blocker.jobs.length > 0 && l10n.t('It also selects the pods of Job {0}.', namesText(blocker.jobs, 3)),
+      );
     case 'budgets':
       return l10n.t(
         'The server evicts no pod with several PodDisruptionBudgets: {0} ({1}).',
@@ -69,7 +110,7 @@ function blockerText(blocker: Objects & DrainBlocker): string {
       );
     case 'return':
       return l10n.t(
-        '{0} will return to the node, because no other one fits, and the cordon is tolerated.',
+        '{0} will return to the node, because of a nodeName, or because the cordon is tolerated and no other node fits.',
         pods,
       );
     case 'rejection':

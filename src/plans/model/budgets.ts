@@ -38,6 +38,11 @@ export function blockingBudgets(model: Model, pod: PodItem): readonly Budget[] {
   return allowed > 0 || (!pod.isReady && allowsUnready) ? [] : budgets;
 }
 
+/** Returns why the controller can't count the pods of a budget, which then allows no eviction. */
+export function syncFailure({ raw }: Budget): string | undefined {
+  return raw.status?.conditions?.find(({ reason }) => reason === 'SyncFailed')?.message;
+}
+
 interface Standing {
   readonly healthy: number;
   readonly required: number;
@@ -49,6 +54,7 @@ function standingOf(model: Model, budget: Budget): Standing {
   const { spec = {}, status = {} } = budget.raw;
   const initialPods = [...model.state.items.values()].filter(isPod).filter((pod) => isCovered(pod, budget));
   const healthy = model.pods.filter((pod) => isCovered(pod, budget) && isAvailable(pod)).length;
+  if (syncFailure(budget) !== undefined) return { healthy, required: Infinity, allowed: 0 };
   const sets = [...new Set(initialPods.map((pod) => controllingSet(model.items, pod)))];
   if (sets.every((set) => set?.kind === 'StatefulSet')) {
     const replicas = sets.reduce((sum, set) => sum + (set?.raw.spec?.replicas ?? 1), 0);
@@ -57,13 +63,16 @@ function standingOf(model: Model, budget: Budget): Standing {
     const hasLimit = (spec.minAvailable ?? spec.maxUnavailable) !== undefined;
     return { healthy, required, allowed: hasLimit ? healthy - required : 0 };
   }
-  // Other controllers aren't simulated. Each is assumed to replace its evicted pods.
+  // Other controllers aren't simulated. Each is assumed to replace its evicted pods, if a node takes them.
   const replaced = model
     .marked('successor')
     .filter(isPod)
     .filter((pod) => isCovered(pod, budget));
   const change =
-    healthy + replaced.filter((pod) => model.wasServing(pod)).length - initialPods.filter(isAvailable).length;
+    healthy +
+    replaced.filter((pod) => model.wasServing(pod) && !model.stranded.has(pod.uid)).length -
+    initialPods.filter(isAvailable).length;
   const { currentHealthy = 0, desiredHealthy = 0, disruptionsAllowed = 0 } = status;
-  return { healthy: currentHealthy + change, required: desiredHealthy, allowed: disruptionsAllowed + change };
+  const allowed = disruptionsAllowed || Math.min(0, currentHealthy - desiredHealthy);
+  return { healthy: currentHealthy + change, required: desiredHealthy, allowed: allowed + change };
 }

@@ -12,7 +12,9 @@ export type PreflightCheck =
   | { readonly type: 'storageClass'; readonly name: string | undefined }
   | { readonly type: 'reference'; readonly namespace: string; readonly reference: PodReference }
   /** None of the nodes that were read can take a pod. Which others are there? */
-  | { readonly type: 'nodes' };
+  | { readonly type: 'nodes' }
+  /** Which pods are on this node, or in this namespace? */
+  | { readonly type: 'podsOfNode' | 'namespace'; readonly name: string };
 
 /** The server's answer to a check. It is empty if nothing stands in the way. */
 export interface PreflightResult {
@@ -41,6 +43,8 @@ export interface Obstacle {
   readonly peer?: string;
   /** Set if none of the current nodes can take the pod. A node autoscaler may add one that can. */
   readonly lacksNode?: true;
-  /** Set if the pod only waits until the drained node is uncordoned. */
+  /** Set if a node that the change cordons would take the pod. */
   readonly awaitsUncordon?: true;
+  /** Set if another node would take it, too, if it had more free resources. */
+  readonly lacksRoom?: true;
 }

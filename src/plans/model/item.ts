@@ -50,6 +50,8 @@ export interface PodItem extends SimulatedObject {
   readonly spec: Json<V1PodSpec>;
   /** The node that the pod runs on, or that its DaemonSet has selected. */
   readonly node: string | undefined;
+  /** True if it was created with its `nodeName`. Lists in protobuf don't tell. */
+  readonly isPinned?: true;
   /** The names of its claims, including those of `ephemeralClaims`. */
   readonly claims: readonly string[];
   readonly ephemeralClaims: readonly string[];
@@ -115,7 +117,7 @@ export function groupOf({ apiVersion }: Pick<Type, 'apiVersion'>): string {
   return apiVersion.slice(0, Math.max(0, apiVersion.indexOf('/')));
 }
 
-export function hasCustomGroup(object: ObjectRef): boolean {
+export function hasCustomGroup(object: Pick<Type, 'apiVersion'>): boolean {
   return groupOf(object).includes('.') && !groupOf(object).endsWith('.k8s.io');
 }
 
@@ -198,11 +200,17 @@ export function createItem(itemType: Type, raw: RawObject): SimulatedObject {
 function podItem(item: SimulatedObject, { metadata, spec = {}, status = {} }: Json<V1Pod>): PodItem {
   const { nodeName, terminationGracePeriodSeconds: seconds } = spec;
   const ready = status.conditions?.find(({ type }) => type === 'Ready') ?? {};
+  // The scheduler's binding leaves no managed field.
+  const isPinned = metadata?.managedFields?.some(
+    ({ fieldsV1 }) =>
+      (fieldsV1 as Record<string, Record<string, unknown>> | undefined)?.['f:spec']?.['f:nodeName'],
+  );
   const hasRestarted = status.containerStatuses?.some(({ restartCount }) => restartCount);
   return {
     ...item,
     spec,
     node: targetNode(spec),
+    ...(isPinned && { isPinned }),
     // The temporary pod of Browse Files holds no claim: it ends when the claim is needed or deleted.
     claims: isHelperName(item.name) ? [] : claimsOfPod(item.name, spec),
     ephemeralClaims: ephemeralClaimsOfPod(item.name, spec),

@@ -45,6 +45,8 @@ export interface ClusterState {
   /** By name. The value is undefined for a node that doesn't exist. */
   readonly nodes: ReadonlyMap<string, Node | undefined>;
   readonly hasAllNodes: boolean;
+  /** The pods of all namespaces on some nodes, with their whole spec. Undefined if that read has failed. */
+  readonly podsByNode: ReadonlyMap<string, readonly PodItem[] | undefined>;
   readonly unchecked: readonly Unchecked[];
   /** By the key of their check. */
   readonly checkResults: ReadonlyMap<string, PreflightResult>;
@@ -75,7 +77,7 @@ export interface ObjectChange {
   successor?: SimulatedObject;
 }
 
-/** Something that makes controllers or a drain wait, and that can end without this change. */
+/** Something that makes controllers or steps wait, and that can end without this change. */
 export type WaitReason =
   | { readonly type: 'node' | 'eviction'; readonly name: string }
   | { readonly type: 'pod'; readonly name: string; readonly pod: PodItem }
@@ -96,10 +98,12 @@ export class Model {
   /** Each time that a pod started or stopped serving, in order. */
   readonly timeline: { readonly pod: PodItem; readonly change: 1 | -1 }[] = [];
   readonly waitReasons = new Map<string, WaitReason>();
-  /** The node that a drain closes to new pods. */
-  drainedNode: string | undefined;
-  /** A node that the scheduler may choose for each new pod of a StatefulSet. */
+  /** The names of the nodes that the change closes to new pods, so that their pods have to move. */
+  readonly cordoned = new Set<string>();
+  /** A node that the scheduler may choose for each new pod. */
   readonly assumedNodes = new Map<PodItem, string>();
+  /** By a deleted pod's UID: why its successor gets no node, if its controller isn't simulated. */
+  readonly stranded = new Map<string, Obstacle>();
   /** The new pods that can't start. */
   readonly obstacles = new Map<PodItem, Obstacle>();
   /** The checks that the simulation needs, by key. */
@@ -258,8 +262,13 @@ export class Model {
   isClosed(name: string | undefined): boolean {
     const { nodes, hasAllNodes } = this.state;
     const node = nodes.get(name ?? '');
-    if (!node) return name !== undefined && (hasAllNodes || nodes.has(name) || name === this.drainedNode);
-    return node.unschedulable || !isNodeReady(node) || name === this.drainedNode;
+    if (!node) return name !== undefined && (hasAllNodes || nodes.has(name) || this.cordoned.has(name));
+    return this.asCordoned(node).unschedulable || !isNodeReady(node);
+  }
+
+  /** Returns a node as it is after the change. */
+  asCordoned(node: Node): Node {
+    return this.cordoned.has(node.meta.name) ? { ...node, unschedulable: true } : node;
   }
 
   /** Returns whether a pod was ready for clients when it was read. */
@@ -367,8 +376,15 @@ export class Model {
       else this.obstacles.delete(pod);
       if (start !== 'starts') continue;
       this.#starting.delete(pod);
-      this.#makeReady(pod);
+      this.makeReady(pod);
     }
+  }
+
+  makeReady(pod: PodItem): void {
+    this.version++;
+    pod.isReady = pod.isScheduled = true;
+    this.#serving.add(pod);
+    this.timeline.push({ pod, change: 1 });
   }
 
   /** Lets these pods, all nodes and all finalizers heal. Notes what the controllers had to wait for. */
@@ -381,7 +397,7 @@ export class Model {
       const isStuck = !this.#starting.has(pod) && this.isStuck(pod);
       if (isBlocked && !isStuck) continue;
       this.#block(isStuck ? { type: 'node', name: pod.node ?? '' } : { type: 'pod', name: pod.name, pod });
-      if (!this.#starting.has(pod)) this.#makeReady(pod);
+      if (!this.#starting.has(pod)) this.makeReady(pod);
     }
   }
 
@@ -407,13 +423,6 @@ export class Model {
     const exceeded = this.quotas.exceededBy(item, usage);
     if (exceeded.length > 0) this.note(item, { exceeded });
     this.quotas.charge(item, usage);
-  }
-
-  #makeReady(pod: PodItem): void {
-    this.version++;
-    pod.isReady = pod.isScheduled = true;
-    this.#serving.add(pod);
-    this.timeline.push({ pod, change: 1 });
   }
 
   #stop(pod: PodItem): void {

@@ -1,5 +1,6 @@
 import { claimBase, parseOrdinal } from '../../domain/names.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
+import { LIMITS } from '../../state/causes/limits.ts';
 import {
   type AnySet,
   controllerOf,
@@ -55,4 +56,21 @@ export function controllingSet(
 export function deletesClaims({ spec = {} }: AnySet, when: 'whenScaled' | 'whenDeleted'): boolean {
   const { persistentVolumeClaimRetentionPolicy: policy, volumeClaimTemplates = [] } = spec;
   return policy?.[when] === 'Delete' && volumeClaimTemplates.length > 0;
+}
+
+/** Returns whether a pod is in its first start, and nothing has gone wrong yet. `now` is in ms since 1970. */
+export function isStarting(pod: PodItem, now: number): boolean {
+  const { metadata, status } = pod.unsettled ?? {};
+  if (pod.isReady || pod.isTerminating || pod.hasEnded || pod.failures.length > 0) return false;
+  const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  const age = now - new Date(metadata?.creationTimestamp ?? NaN).getTime();
+  return (
+    age < LIMITS.firstStart && !hasBeenReady(pod) && !containers.some(({ restartCount }) => restartCount)
+  );
+}
+
+/** The condition Ready of a pod that has never been ready is as old as its start, within a second. */
+export function hasBeenReady({ isReady, readySince, unsettled }: PodItem): boolean {
+  const start = unsettled?.status?.startTime;
+  return isReady || (start !== undefined && readySince > new Date(start).getTime() + 1000);
 }

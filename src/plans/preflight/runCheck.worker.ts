@@ -39,6 +39,12 @@ export async function runCheck(
         return changed.some(providesStorage) ? {} : await checkStorageClass(snapshot, check);
       case 'reference':
         return await checkReference(snapshot, check, steps.filter(changesObject));
+      case 'podsOfNode':
+        await snapshot.podsOn(check.name);
+        return {};
+      case 'namespace':
+        await snapshot.loadNamespace(check.name);
+        return {};
       case 'nodes':
         await snapshot.loadNodes();
         return snapshot.hasAllNodes ? {} : (unreadResult(snapshot, types.Node) ?? UNCHECKED);

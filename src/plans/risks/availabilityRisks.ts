@@ -37,18 +37,28 @@ export function* orderedReturns({ steps, rollouts, effects }: Forecast): Iterabl
   }
 }
 
-export function* readiness({ availability, rollouts, model }: Forecast): Iterable<Risk> {
+export function* readiness({ availability, rollouts, model, steps }: Forecast): Iterable<Risk> {
+  const takesTurns = steps.some(({ type }) => type === 'evictPod');
   for (const { set, pods } of rollouts) {
     const { now = 0, fewest: ready = 0 } = availability.find((entry) => entry.set.uid === set.uid) ?? {};
     if (ready >= now) continue;
     const members = model.original(set)?.raw.spec?.replicas ?? 0;
+    // If the members of a quorum take turns, the timeline has their order. Otherwise, all may be down at once.
+    const isUp = (other: SetItem): boolean => {
+      const counted = takesTurns ? [other.uid, set.uid] : [other.uid];
+      const { fewest } = readyPods(model, (pod) => counted.includes(controllerOf(pod)?.uid ?? ''));
+      return fewest > (takesTurns ? ready : 0);
+    };
+    const peers = votingPeers(model, set)
+      .filter(isUp)
+      .map(({ name }) => name);
     if (ready === 0) {
       const isTemporary = pods.some(({ isReady }) => isReady);
+      if (takesTurns && isTemporary && peers.length > 0 && isArbiter(set)) continue;
       const { kind, name, namespace } = set;
       const isQuorum = members > 1 && votingSystemOf(set) !== undefined;
       yield { code: 'no-ready-pod', kind, set: name, namespace, isTemporary, isQuorum };
     } else if (ready * 2 <= members && votingSystemOf(set) !== undefined) {
-      const peers = votingPeers(model, set).map(({ name }) => name);
       const code = peers.length > 0 && ready * 2 === members ? 'half-ready' : 'majority';
       yield { code, set: set.name, namespace: set.namespace, ready, members, peers };
     }
@@ -59,8 +69,14 @@ function votingSystemOf({ raw }: SetItem): string | undefined {
   return votingSystem(raw.spec?.template?.spec?.containers);
 }
 
-/** Returns the other sets that may vote with this one, such as an arbiter, and that keep a ready pod. */
-function votingPeers(model: Model, set: SetItem): readonly SimulatedObject[] {
+/** No client needs a single voter without a volume. */
+function isArbiter({ raw: { spec } }: SetItem): boolean {
+  return spec?.replicas === 1 && !spec.volumeClaimTemplates?.length;
+}
+
+/** Returns the other sets that may vote with this one, such as an arbiter. */
+export function votingPeers(model: Model, set: SetItem): readonly SetItem[] {
+  if (votingSystemOf(set) === undefined) return [];
   const instanceOf = ({ labels }: SetItem) => labels['app.kubernetes.io/instance'];
   // A peer's name must appear in the set's spec, unless the member list can be elsewhere: in MongoDB's
   // data, or in the configuration files of a release.
@@ -68,8 +84,9 @@ function votingPeers(model: Model, set: SetItem): readonly SimulatedObject[] {
     votingSystemOf(set) === 'mongodb' || instanceOf(set) || JSON.stringify(set.raw.spec).includes(`${name}-`);
   return model.sets
     .filter((other) => other.uid !== set.uid && other.namespace === set.namespace && mayBeMember(other))
-    .filter((other) => instanceOf(other) === instanceOf(set) && votingSystemOf(other) === votingSystemOf(set))
-    .filter((other) => readyPods(model, (pod) => controllerOf(pod)?.uid === other.uid).fewest > 0);
+    .filter(
+      (other) => instanceOf(other) === instanceOf(set) && votingSystemOf(other) === votingSystemOf(set),
+    );
 }
 
 /** Follows `getExpectedPodCount` in pkg/controller/disruption. */

@@ -142,10 +142,10 @@ export function storageOfPod(model: Model, pod: PodItem, spec = pod.spec): reado
   return currentStorage(model, pod, spec, claimTemplatesOfPod(pod));
 }
 
-/** An unknown image is assumed to have data only in a StatefulSet, or in a drain, as kubectl does. */
+/** An unknown image is assumed to have data only in a StatefulSet, or if it has to move, as in kubectl. */
 function dataIn(model: Model, storage: Storage, { pod, spec }: DeletedPod): readonly Mount[] {
   const isStateful =
-    model.drainedNode !== undefined ||
+    model.cordoned.has(pod.node ?? '') ||
     controllerOf(pod)?.kind === 'StatefulSet' ||
     pod.labels['statefulset.kubernetes.io/pod-name'];
   const containers = storageOfPod(model, pod, spec).filter(({ data }) => isStateful || data?.mount);

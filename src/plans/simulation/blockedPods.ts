@@ -52,10 +52,10 @@ export function blockedPods(rollout: Rollout): ReadonlyMap<string, BlockedPod> {
   return blocked;
 }
 
-/** A pod waits for a drained node if the lower ordinal that it waits for does. */
+/** A pod waits for a cordoned node if the lower ordinal that it waits for does. */
 function waitObstacle(model: Model, reason: Reason, created: ReadonlyMap<string, PodItem>): Obstacle {
   const isAwaited = (pod: PodItem): boolean => reason.type === 'waitsForOrdinal' && pod.name === reason.pod;
-  const awaited = model.drainedNode !== undefined && [...created.values()].find(isAwaited);
+  const awaited = model.cordoned.size > 0 && [...created.values()].find(isAwaited);
   return awaited && model.obstacles.get(awaited)?.awaitsUncordon
     ? { reason, awaitsUncordon: true }
     : { reason };
@@ -68,7 +68,9 @@ function obstacleAfterWait(
 ): Obstacle | undefined {
   const before = model.original(set);
   if (model.healed !== 'nothing' || !before || offsetIn(before, pod) >= 0) return undefined;
-  const result = findNode(model, set, { ...pod, namespace: set.namespace, claims: [], template });
+  const { metadata: { labels = {} } = {}, spec = {} } = template;
+  const candidate = { name: pod.name, namespace: set.namespace, labels, spec, claims: [] };
+  const result = findNode(model, candidate, set);
   return typeof result === 'string' ? undefined : result;
 }
 

@@ -1,53 +1,109 @@
-import type { V1PodTemplateSpec } from '@kubernetes/client-node';
-import type { Json } from '../../kube/api/types.ts';
-import { lookUpCause } from '../../state/causes/cause.ts';
+import { found, lookUpCause } from '../../state/causes/cause.ts';
 import { findSpreadKeys, takenBy } from '../../state/needs/antiAffinity.ts';
-import { isUsableNode, usableNodes } from '../../state/needs/usableNodes.ts';
+import { isUsableNode, usableNodes, usableNodesText } from '../../state/needs/usableNodes.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import type { Obstacle } from '../model/checks.ts';
-import type { PodItem, SetItem } from '../model/item.ts';
 import { type Model, volumeOf } from '../model/model.ts';
+import type { SetItem } from '../model/item.ts';
+import { type Candidate, type Conflict, Neighbors } from './neighbors.ts';
 
-/** A pod of a StatefulSet, which doesn't have to exist. `node` is the one that it would like best. */
-type Candidate = Pick<PodItem, 'name' | 'namespace' | 'claims' | 'node'> & {
-  readonly template: Json<V1PodTemplateSpec>;
-};
+/** The most nodes whose pods a plan reads. */
+export const MAX_READ_NODES = 20;
 
 /**
- * Returns the name of a node for a pod, why there is none, or undefined if that is unknown. Ignores free
- * resources, and the affinity to other workloads.
+ * Returns the name of a node for a pod, why there is none, or undefined if that is unknown. Unless the plan has
+ * read the pods of a node, the only other pods that count are those of its `set`.
+ * @param preferred the node of its predecessor, where it is in no other pod's way
  */
-export function findNode(model: Model, set: SetItem, pod: Candidate): string | Obstacle | undefined {
-  const { metadata, spec } = pod.template;
-  const placement = placementSpec(spec);
-  const volumes = model
-    .claimsOf(pod)
-    .map((claim) => ({ name: volumeOf(claim) ?? '', claim: claim.name, terms: model.volumeTermsOf(claim) }));
-  const spreadKeys = findSpreadKeys({ metadata: { ...metadata, namespace: pod.namespace }, spec });
-  const isTaken = takenBy(spreadKeys, spreadKeys.length > 0 ? siblingNodes(model, set, pod) : []);
-  const nodes: Node[] = [];
-  for (const node of candidateNodes(model, pod)) {
-    if (isUsableNode(placement, volumes, node) && !isTaken(node)) return node.meta.name;
-    // If several nodes are cordoned, the first one gets the blame.
-    if (node.meta.name === model.drainedNode) nodes.unshift(node);
-    else nodes.push(node);
-  }
+export function findNode(
+  model: Model,
+  pod: Candidate,
+  set: SetItem | undefined,
+  preferred?: string,
+): string | Obstacle | undefined {
+  // Such a pod skips the scheduler, and so any cordon.
+  if (pod.spec.nodeName) return pod.spec.nodeName;
+  const { placement, volumes } = needsOf(model, pod);
+  const { labels, namespace, spec } = pod;
+  const spreadKeys = findSpreadKeys({ metadata: { labels, namespace }, spec });
+  const isTaken = takenBy(spreadKeys, set && spreadKeys.length > 0 ? siblingNodes(model, set, pod) : []);
+  const usableOnes = () =>
+    candidateNodes(model, preferred).filter(
+      (node) => isUsableNode(placement, volumes, node) && !isTaken(node),
+    );
+  const [first] = usableOnes();
+  if (first)
+    return model.state.podsByNode.size > 0 ? amongNeighbors(model, pod, [...usableOnes()]) : first.meta.name;
   model.ask({ type: 'nodes' });
+  // If several nodes are cordoned, the first one gets the blame.
+  const isBlamed = ({ meta }: Node): number => Number(model.cordoned.has(meta.name));
+  const nodes = [...candidateNodes(model, preferred)].sort((a, b) => isBlamed(b) - isBlamed(a));
   if (!model.state.hasAllNodes || nodes.length === 0) return undefined;
   const usable = usableNodes(placement, volumes, nodes, '', isTaken);
   if (usable.type !== 'blocked') return undefined;
   const { code, values } = lookUpCause(usable.obstacle);
-  const isDrained = code === 'node-cordoned' && values['node'] === model.drainedNode;
-  return { reason: usable.obstacle, lacksNode: true, ...(isDrained && { awaitsUncordon: true }) };
+  const awaitsUncordon = code === 'node-cordoned' && model.cordoned.has(values['node'] ?? '');
+  return { reason: usable.obstacle, lacksNode: true, ...(awaitsUncordon && { awaitsUncordon }) };
 }
 
-/** Ends with the drained node, which takes only a pod that tolerates the cordon. */
-function* candidateNodes({ state: { nodes }, drainedNode }: Model, pod: Candidate): Iterable<Node> {
-  const [preferred, drained] = [nodes.get(pod.node ?? ''), nodes.get(drainedNode ?? '')];
-  if (preferred && preferred !== drained) yield preferred;
-  for (const node of nodes.values()) if (node && node !== preferred && node !== drained) yield node;
-  if (drained) yield { ...drained, unschedulable: true };
+/** Returns the nodes that reach a pod's volumes, that it selects, and whose taints it tolerates. */
+export function nodesFor(model: Model, pod: Candidate): readonly Node[] {
+  const { placement, volumes } = needsOf(model, pod);
+  return [...candidateNodes(model).filter((node) => isUsableNode(placement, volumes, node))];
+}
+
+function needsOf(model: Model, pod: Candidate) {
+  const volumes = model
+    .claimsOf(pod)
+    .map((claim) => ({ name: volumeOf(claim) ?? '', claim: claim.name, terms: model.volumeTermsOf(claim) }));
+  return { placement: placementSpec(pod.spec), volumes };
+}
+
+/** Reads the pods of nodes only until one has room. */
+function amongNeighbors(
+  model: Model,
+  pod: Candidate,
+  usable: readonly Node[],
+): string | Obstacle | undefined {
+  const { podsByNode } = model.state;
+  const neighbors = new Neighbors(model, pod);
+  const conflicts: Conflict[] = [];
+  const unread: string[] = [];
+  for (const node of usable) {
+    const { name } = node.meta;
+    const isRead = podsByNode.get(name) !== undefined;
+    const conflict = isRead ? neighbors.conflictOn(node) : neighbors.ruleAgainst(node);
+    if (conflict) conflicts.push(conflict);
+    else if (!isRead) unread.push(name);
+    else if (!model.cordoned.has(name) || unread.length === 0) return name;
+  }
+  // Each round doubles the number of nodes.
+  const count = Math.min(podsByNode.size, MAX_READ_NODES - podsByNode.size);
+  for (const name of unread.filter((one) => !podsByNode.has(one)).slice(0, count))
+    model.ask({ type: 'podsOfNode', name });
+  const conflict = conflicts.find(({ code }) => code === 'insufficient-resources') ?? conflicts[0];
+  if (!conflict || unread.length > 0) return undefined;
+  const values = { resource: '', ...conflict, nodes: usableNodesText(usable.length, usable) };
+  const lacksRoom = conflict.code === 'insufficient-resources';
+  return {
+    reason: found(conflict.code as 'insufficient-resources', values),
+    lacksNode: true,
+    awaitsUncordon: true,
+    ...(lacksRoom && { lacksRoom }),
+  };
+}
+
+/** Ends with the nodes that the change cordons, which take only a pod that tolerates that. */
+function* candidateNodes(model: Model, preferred = ''): Generator<Node, undefined> {
+  const {
+    state: { nodes },
+    cordoned,
+  } = model;
+  const first = nodes.get(preferred);
+  if (first && !cordoned.has(preferred)) yield first;
+  for (const [name, node] of nodes) if (node && node !== first && !cordoned.has(name)) yield node;
+  for (const node of [...cordoned].flatMap((name) => nodes.get(name) ?? [])) yield model.asCordoned(node);
 }
 
 function siblingNodes(model: Model, set: SetItem, { name }: Candidate): readonly Node[] {

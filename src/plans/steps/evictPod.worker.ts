@@ -8,14 +8,16 @@ import { apiPath } from '../../kube/api/paths.ts';
 import { getObject, readPod, typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import { blockingBudgets } from '../model/budgets.ts';
+import { blockingBudgets, budgetsOf, isCovered } from '../model/budgets.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { conflictError } from '../model/errors.ts';
-import type { AnySet, PodItem } from '../model/item.ts';
+import { type AnySet, controllerOf, type PodItem } from '../model/item.ts';
+import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
-import { isAvailable } from '../model/sets.ts';
+import { isAvailable, isStarting } from '../model/sets.ts';
+import { findNode } from '../simulation/scheduler.ts';
 import { listReadyPods, permissionOn, readSame } from './helpers/requests.worker.ts';
-import type { BaseStep, EvictionWait, Simulation, StepHandler, StepRunner } from './stepHandler.ts';
+import type { BaseStep, EvictionWait, Minimum, Simulation, StepHandler, StepRunner } from './stepHandler.ts';
 
 /** Evicts a pod from a cordoned node, and waits until it is gone. Tries again while the server defers it. */
 export interface EvictPodStep extends BaseStep {
@@ -28,11 +30,10 @@ export interface EvictPodStep extends BaseStep {
   readonly rejection: string | undefined;
   /** The pod's StatefulSet. */
   readonly set: StepObject | undefined;
-  /** The eviction waits until this number of the set's other pods is ready, so that the prediction holds. */
-  readonly readyPeers?: number;
-  readonly awaitsSuccessor?: boolean;
-  /** True if the plan expects the pod to stay. If it can go after all, too few peers stop the step. */
-  readonly isHeld?: boolean;
+  /** For its StatefulSet, and the others of its quorum. A ready pod is evicted only while all hold. */
+  readonly minimums: readonly Minimum[];
+  /** True if the plan expects a ready successor. */
+  readonly hasSuccessor?: boolean;
 }
 
 /** The pause (ms) before the server is asked again, if it disagrees with the watches. */
@@ -44,23 +45,19 @@ export const evictPodHandler: StepHandler<EvictPodStep> = {
   isConcurrent: true,
   // The planner's dry run has checked the permission.
   skipsAccessReview: true,
-  text: ({ object, awaitsSuccessor }) =>
-    awaitsSuccessor
-      ? l10n.t('Evict {0} and wait for its successor', objectLabel(object))
-      : l10n.t('Evict {0}', objectLabel(object)),
+  text: ({ object }) => l10n.t('Evict {0}', objectLabel(object)),
   permissions: ({ object }) => [permissionOn(object, 'create', 'eviction')],
   // One `kubectl drain` covers all pods.
   kubectl: () => [],
   // The same check finds out whether the successor would still start. A later pod is always checked.
-  canDeleteData({ hasClaims, awaitsSuccessor, previous }) {
-    if (!hasClaims && !awaitsSuccessor) return false;
+  canDeleteData({ hasClaims, hasSuccessor, previous }) {
+    if (!hasClaims && !hasSuccessor) return false;
     return previous ? 'directly' : 'indirectly';
   },
   simulate,
   async untilTurn(step, runner, report) {
     const wait = { set: step.set, pod: step.object, signal: runner.signal, report };
-    if (step.isHeld) await untilBudgetAllows(runner, wait);
-    else if (step.readyPeers) await runner.watches.untilPeersAreReady(wait, step.readyPeers);
+    if (step.minimums.length > 0) await runner.watches.untilPeersAreReady(wait, step.minimums);
   },
   run,
 };
@@ -74,7 +71,7 @@ async function run(
   const wait = { set: step.set, pod: step.object, signal, report };
   const untilBudgetOpens = watches.expectBudget(wait);
   // Another drain must not count this pod as ready between the check and the eviction.
-  const attempt = await oneAtATime(step.set?.uid ?? step.object.uid, async () => {
+  const attempt = await oneAtATime((step.minimums[0]?.set ?? step.object).uid, async () => {
     // The watches can hold the step back, but only the server can let it begin: they may be stale.
     if (!(await hasTurn(runner, step))) return 'early';
     return findDeferral(evict(client, step.object, signal));
@@ -86,10 +83,10 @@ async function run(
   if (attempt) {
     await untilBudgetOpens(rejectionText(attempt));
     await untilBudgetAllows(runner, wait);
+    await assertCordoned(runner, step.node);
     return 'lostTurn';
   }
   await watches.untilGone(wait, step.node);
-  if (step.awaitsSuccessor) await watches.untilSuccessorIsReady(wait);
   return undefined;
 }
 
@@ -130,39 +127,33 @@ async function untilBudgetAllows({ client, watches, signal }: StepRunner, wait: 
 }
 
 /** @throws UserError (`conflict`) if the eviction would now have another result than the confirmed one */
-async function hasTurn({ client, signal }: StepRunner, step: EvictPodStep): Promise<boolean> {
-  const { set } = step;
-  if (!set && !step.isHeld) return true;
-  const [node, liveSet] = await Promise.all([
-    getObject<Json<V1Node>>(client, apiPath('v1', 'nodes', { name: step.node }), signal),
-    set && readSame<AnySet>(client, { ...set, generation: undefined }, signal),
+async function hasTurn(runner: StepRunner, step: EvictPodStep): Promise<boolean> {
+  if (!step.set) return true;
+  const [, ...counts] = await Promise.all([
+    assertCordoned(runner, step.node),
+    ...step.minimums.map((minimum) => countReady(runner, minimum, step)),
   ]);
-  if (node && !node.spec?.unschedulable)
-    throw stoppedError(l10n.t('Stopped, because node {0} was uncordoned.', step.node));
-  return !liveSet || hasReadyPeers(client, step, liveSet, signal);
+  if (!counts.some(({ isOwnReady }) => isOwnReady)) return true;
+  const shrunk = counts.find(({ canHold }) => !canHold);
+  if (shrunk) throw stoppedError(l10n.t('Stopped, because StatefulSet {0} was scaled down.', shrunk.name));
+  return counts.every(({ holds }) => holds);
 }
 
-async function hasReadyPeers(
-  client: Api,
-  { object: pod, readyPeers = 0, isHeld }: EvictPodStep,
-  liveSet: AnySet,
-  signal: AbortSignal,
-): Promise<boolean> {
-  if (liveSet.metadata?.deletionTimestamp)
-    throw stoppedError(l10n.t('Stopped, because the StatefulSet of {0} is being deleted.', pod.name));
-  if (readyPeers === 0) return true;
-  const ready = await listReadyPods(client, liveSet, signal);
-  if (!ready.has(pod.name)) return true;
-  if ((liveSet.spec?.replicas ?? 1) <= readyPeers)
-    throw stoppedError(l10n.t('Stopped, because the StatefulSet of {0} was scaled down.', pod.name));
-  if (ready.size > readyPeers) return true;
-  if (!isHeld) return false;
-  throw stoppedError(
-    l10n.t(
-      "Stopped, because {0} can be evicted now, but other pods of its StatefulSet aren't ready.",
-      pod.name,
-    ),
-  );
+async function assertCordoned({ client, signal }: StepRunner, name: string): Promise<void> {
+  const node = await getObject<Json<V1Node>>(client, apiPath('v1', 'nodes', { name }), signal);
+  if (node && !node.spec?.unschedulable)
+    throw stoppedError(l10n.t('Stopped, because node {0} was uncordoned.', name));
+}
+
+async function countReady({ client, signal }: StepRunner, { set, ready }: Minimum, step: EvictPodStep) {
+  const { name } = set;
+  const live = await readSame<AnySet>(client, { ...set, generation: undefined }, signal);
+  if (live.metadata?.deletionTimestamp)
+    throw stoppedError(l10n.t('Stopped, because StatefulSet {0} is being deleted.', name));
+  const names = await listReadyPods(client, live, signal);
+  const isOwnReady = set.uid === step.set?.uid && names.has(step.object.name);
+  const needed = ready + Number(isOwnReady);
+  return { name, isOwnReady, holds: names.size >= needed, canHold: (live.spec?.replicas ?? 1) >= needed };
 }
 
 function stoppedError(message: string): UserError {
@@ -172,11 +163,15 @@ function stoppedError(message: string): UserError {
 function simulate(step: EvictPodStep, simulation: Simulation): void {
   const { model } = simulation;
   const { previous } = step;
-  model.drainedNode = step.node;
+  model.cordoned.add(step.node);
   if (previous && !simulation.waitUntil(() => !model.find(previous))) return;
   const pod = model.find(step.object) as PodItem | undefined;
   if (!pod) return;
   const set = step.set && model.activate(step.set);
+  countOnStartingPods(model, step, pod);
+  // The successors of an earlier drain may not exist yet.
+  if (set && !previous) simulation.waitUntil(() => true);
+  if (!model.find(pod)) return;
   const isAllowed = (): boolean => step.rejection === undefined && blockingBudgets(model, pod).length === 0;
   // An operator may relax its budget. The step then still needs all other pods of the set.
   const isRelaxed = (): boolean =>
@@ -185,7 +180,33 @@ function simulate(step: EvictPodStep, simulation: Simulation): void {
     model.waitReasons.set(pod.uid, { type: 'eviction', name: pod.name });
     if (!simulation.waitUntil(() => isAllowed() || isRelaxed())) return;
   }
+  const successor = set ? undefined : successorOf(model, pod);
   model.deletePod(pod);
+  const node = successor && findNode(model, successor, undefined);
+  if (successor && typeof node === 'string') model.assumedNodes.set(successor, node);
+  if (typeof node === 'object') model.stranded.set(pod.uid, node);
+}
+
+/** Lets the starting pods that an eviction may wait for get ready. Those on its node start again elsewhere. */
+function countOnStartingPods(model: Model, { minimums, node }: EvictPodStep, pod: PodItem): void {
+  const members = minimums
+    .flatMap(({ set }) => model.activate(set) ?? [])
+    .flatMap((set) => model.podsOf(set));
+  const covered = budgetsOf(model, pod).flatMap((budget) =>
+    model.pods.filter((one) => isCovered(one, budget)),
+  );
+  for (const peer of [...members, ...covered]) {
+    if (!isStarting(peer, model.state.date) || model.hasFailed(peer.node)) continue;
+    if (peer.node === node) model.retried.add(peer);
+    else model.makeReady(peer);
+  }
+}
+
+/** Assumes that the controller of a pod creates an equal one. Needs the pods of its node. */
+export function successorOf(model: Model, { uid, node = '' }: PodItem): PodItem | undefined {
+  const pod = model.state.podsByNode.get(node)?.find((one) => one.uid === uid);
+  if (!pod || !controllerOf(pod) || pod.hasEnded || pod.isTerminating) return undefined;
+  return { ...pod, node: undefined, spec: pod.isPinned ? pod.spec : { ...pod.spec, nodeName: undefined } };
 }
 
 /**

@@ -90,15 +90,19 @@ export interface EvictionWait {
   readonly report: (message: string) => void;
 }
 
+/** How many pods of a StatefulSet must be ready after an eviction. */
+export interface Minimum {
+  readonly set: StepObject;
+  readonly ready: number;
+}
+
 /** What an eviction waits for. No wait has a time limit. */
 export interface EvictionWatches {
-  /** Ends early if the pod itself isn't ready. */
-  untilPeersAreReady(wait: EvictionWait, count: number): Promise<void>;
+  /** Waits until all minimums would hold without the pod, or the pod itself isn't ready. */
+  untilPeersAreReady(wait: EvictionWait, minimums: readonly Minimum[]): Promise<void>;
   /** Returns a function that waits until a budget may allow more than it does now. */
   expectBudget(wait: EvictionWait): (rejection: string) => Promise<void>;
   untilGone(wait: EvictionWait, node: string): Promise<void>;
-  /** Ends early if the set no longer needs that pod. */
-  untilSuccessorIsReady(wait: EvictionWait): Promise<void>;
 }
 
 /** How a set recovered from the deletion of a pod. Times in ms. */

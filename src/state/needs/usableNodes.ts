@@ -82,7 +82,7 @@ function isTaint({ type }: Reason): boolean {
   return type === 'taint';
 }
 
-function exclusionsOn(placement: PlacementSpec, node: Node): readonly Reason[] {
+export function exclusionsOn(placement: PlacementSpec, node: Node): readonly Reason[] {
   // The taint follows `unschedulable` with a delay.
   const lacksTaint = node.unschedulable && !node.taints.some(({ key }) => key === CORDON.key);
   return findExclusions(placement, lacksTaint ? { ...node, taints: [...node.taints, CORDON] } : node);

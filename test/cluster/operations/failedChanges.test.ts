@@ -19,6 +19,7 @@ import { planRequests } from '../../../src/operations/protocol.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { cordonNode, uncordonNode } = await import('../../../src/operations/nodes/cordon.ui.ts');
+const { drainNode } = await import('../../../src/operations/nodes/drain.ui.ts');
 const { deleteManifest, deleteRows } = await import('../../../src/operations/delete/delete.ui.ts');
 const { deletePod, forceDeletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
 const { failoverDrill } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
@@ -124,6 +125,7 @@ const commands: Readonly<Record<string, Command>> = {
   'Repair Pod': { command: repairPod, arg: unreadyContainer, answers: ['Stop Pod'] },
   'Finish Repair': { command: finishRepair, arg: podInRepair, answers: ['Finish Repair'] },
   Cordon: { command: cordonNode, arg: node, answers: ['Cordon'] },
+  Drain: { command: drainNode, arg: node, answers: ['Drain'] },
   Uncordon: { command: uncordonNode, arg: node, answers: ['Uncordon'] },
 };
 

@@ -59,7 +59,7 @@ function pathOf(type: TypeName, name: string): string {
 
 /**
  * A fake API server in memory, for changes between two requests. It checks preconditions, but has no
- * controllers, no finalizers and no selectors.
+ * controllers and no finalizers, and selects only by one label or the node.
  */
 export class FakeApi implements Api {
   readonly #time = new FakeClock();
@@ -173,9 +173,10 @@ export class FakeApi implements Api {
     const listed = known.find(({ resource }) => path.endsWith(`/${resource}`));
     if (!listed) return this.#existing(path);
     const [, key, value] = /^([\w-]+)=([\w-]+)$/.exec(String(query?.['labelSelector'])) ?? [];
-    const items = [...this.#objects.values()].filter(
-      ({ kind, metadata }) => kind === listed.kind && (!key || metadata?.labels?.[key] === value),
-    );
+    const node = /^spec\.nodeName=([^,]*)$/.exec(String(query?.['fieldSelector']))?.[1];
+    const items = [...this.#objects.values()]
+      .filter(({ kind, metadata }) => kind === listed.kind && (!key || metadata?.labels?.[key] === value))
+      .filter(({ spec }) => node === undefined || ((spec as { nodeName?: string }).nodeName ?? '') === node);
     return { metadata: {}, items };
   }
 

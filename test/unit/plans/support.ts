@@ -96,6 +96,7 @@ export function predicted(
   const state: ClusterState = {
     items: new Map(items.map((one) => [one.uid, one])),
     nodes: new Map(),
+    podsByNode: new Map(),
     hasAllNodes: false,
     unchecked: [],
     checkResults: new Map(),

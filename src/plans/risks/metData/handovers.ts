@@ -9,7 +9,7 @@ import { systemFacts } from '../../../systems/images.ts';
 import { affects } from '../../model/diff.ts';
 import { type PodItem, type SetItem, type SimulatedObject, types } from '../../model/item.ts';
 import type { Model } from '../../model/model.ts';
-import { claimTemplatesOf, offsetIn, revisionOf } from '../../model/sets.ts';
+import { claimTemplatesOf, hasBeenReady, offsetIn, revisionOf } from '../../model/sets.ts';
 import type { Revision } from '../../simulation/revisions.ts';
 import type { Rollout } from '../../simulation/rollout.ts';
 import { ordinalsOf } from '../../simulation/statefulSetController.ts';
@@ -192,12 +192,6 @@ function createdAt(
   raw: { readonly metadata?: { readonly creationTimestamp?: unknown } } | undefined,
 ): number {
   return new Date(raw?.metadata?.creationTimestamp as string).getTime();
-}
-
-/** The condition Ready of a pod that has never been ready is as old as its start, within a second. */
-function hasBeenReady({ isReady, readySince, unsettled }: PodItem): boolean {
-  const start = unsettled?.status?.startTime;
-  return isReady || (start !== undefined && readySince > new Date(start).getTime() + 1000);
 }
 
 /**

@@ -111,12 +111,12 @@ for (const hasBudget of [true, false]) {
     assert.deepEqual([pool.podsOn(0), fewest.get('zk')], [[], 2]);
     assert.match(
       fake.texts('information').join(),
-      /is drained: only pods of DaemonSets and static pods are left\.$/,
+      /is drained: only pods of DaemonSets and static pods are left\.(?: Not ready yet: zk-0 \(.+\)\.)?$/,
     );
   });
 }
 
-test("a drain that can't finish evicts one pod, says why it waits, and stops if the budget goes", async (t) => {
+test("a drain that can't finish evicts one pod, says why it waits, and keeps its minimum if the budget goes", async (t) => {
   const members = [0, 1, 2].map(() => ({ node: 0, isTied: true }));
   const { pool, worker, operation, ask, untilProgress } = await setUp(t, [{ name: 'q', members }], (one) =>
     one.addBudget('q', ['q'], { maxUnavailable: 1 }),
@@ -125,7 +125,7 @@ test("a drain that can't finish evicts one pod, says why it waits, and stops if 
     lines: [
       "Drain node n1? The drain can't finish.",
       "PodDisruptionBudget q keeps q-0, q-1 on the node, because q-2 can't start elsewhere.",
-      'This cordons the node, and evicts 1 pod. Pods that stay ready: 2 of 3 in q.',
+      'This cordons the node, and evicts up to 3 pods. Pods that stay ready: 2 of 3 in q.',
     ],
     buttons: ['Show Plan', 'Drain'],
   });
@@ -136,11 +136,13 @@ test("a drain that can't finish evicts one pod, says why it waits, and stops if 
     [operation.node, 'q-2'],
   );
 
-  const run = perform(worker, operation);
-  await untilProgress(/^Waiting for q-2: Node .* is cordoned\. The disruption budget q needs 2 healthy pods/);
+  const source = new CancellationTokenSource();
+  const run = runPlan(worker, operation, await planOf(worker, operation), source.token);
+  await untilProgress(/^Waiting for q-2: Node .* is cordoned/);
   await cluster.delete('pdb', 'q', pool.namespace);
-  await assert.rejects(run, /^UserError: Stopped, because q-1 can be evicted now/);
   assert.match((await ask(previewDrain)).lines[0] ?? '', /No pod of q will be ready/);
+  source.cancel();
+  await assert.rejects(run, { code: 'cancelled' });
   assert.deepEqual(pool.podsOn(0), ['q-0', 'q-1']);
 });
 
@@ -172,7 +174,7 @@ test('with one pod per node, the pod waits for its node, and the advice is to un
   );
 });
 
-test('after a cancellation, a second drain asks before it costs the quorum, and else goes on', async (t) => {
+test('after a cancellation, a second drain waits for the starting member, and asks if that fails', async (t) => {
   const set = {
     name: 'zk',
     members: twoOfThree,
@@ -191,18 +193,35 @@ test('after a cancellation, a second drain asks before it costs the quorum, and 
   await assert.rejects(run, { code: 'cancelled' });
 
   const { lines, buttons } = await ask(drainNode);
-  assert.deepEqual([lines[0], buttons[0]], ['Drain node n1? zk will lose its quorum.', 'Show Plan']);
+  assert.deepEqual([lines[1], buttons[0]], ['The drain will finish after the start of zk-1.', 'Drain']);
+  await pool.breakPod('zk-1');
+  assert.equal((await ask(drainNode)).lines[0], 'Drain node n1? zk will lose its quorum.');
   assert.ok(
     'changed' in (await runPlan(worker, operation, first)),
     "the first confirmation doesn't cover it",
   );
-  await pool.setReady('zk-1', true);
-  await pool.until('zk-1', () => pool.readyPods('zk') === 3);
+  await cluster.must(['delete', 'pod', 'zk-1', '--namespace', pool.namespace]);
   const second = perform(worker, operation);
-  await pool.until('a successor', () => pool.podsOn(1).length + pool.podsOn(2).length === 3);
-  await pool.setReady('zk-0', true);
+  await untilProgress(/^Waiting for zk-1: /);
+  await pool.until('zk-1', () => pool.podsOn(1).length + pool.podsOn(2).length === 2);
+  await pool.setReady('zk-1', true);
   await second;
-  assert.equal(fewest.get('zk'), 2);
+  assert.deepEqual([pool.podsOn(0), fewest.get('zk')], [[], 2]);
+});
+
+test('says that the node stays cordoned after Cancel', async (t) => {
+  const set = { name: 'db', members: twoOfThree, isParallel: true, isProbedByTest: true };
+  const { worker, ask, untilProgress } = await setUp(t, [set]);
+  const source = new CancellationTokenSource();
+  const request = worker.client.request.bind(worker.client) as (...args: unknown[]) => unknown;
+  t.mock.method(worker.client, 'request', (type: unknown, params: unknown) =>
+    request(type, params, source.token),
+  );
+  const asked = ask(drainNode, 'Drain');
+  await untilProgress(/^Waiting for db-1: /);
+  source.cancel();
+  await assert.rejects(asked, { code: 'cancelled' });
+  assert.match(fake.texts('information').join(), /stays cordoned/);
 });
 
 test('the next eviction waits for a member that has failed meanwhile', async (t) => {
@@ -216,8 +235,6 @@ test('the next eviction waits for a member that has failed meanwhile', async (t)
   await untilProgress(/^Waiting for db-2: /);
   assert.deepEqual(pool.podsOn(0), ['db-0']);
   await pool.setReady('db-2', true);
-  await pool.until('a successor', () => pool.podsOn(1).length + pool.podsOn(2).length === 3);
-  await pool.setReady('db-0', true);
   await run;
 });
 
@@ -226,12 +243,7 @@ test("a Deployment's budget holds its pod until it is relaxed, while other pods 
     t,
     [{ name: 'db', members: twoOfThree }],
     async (one) => {
-      await cluster.create(one.namespace, workload('Deployment', 'web', { podSpec: one.podSpec() }));
-      const pod = await one.until('web', () =>
-        one.view.all('Pod').find(({ metadata }) => metadata.labels?.['app'] === 'web'),
-      );
-      await one.bind(pod.metadata.name, 0);
-      await one.until('web', () => one.readyPods('web') === 1);
+      await one.addWorkload('Deployment', 'web', [0]);
       await one.addBudget('web', ['web'], { minAvailable: 1 });
     },
   );
@@ -262,7 +274,6 @@ test('a crowded node has a short dialog, with each fact once', async (t) => {
     ] as const) {
       const spec = {
         ...pool.podSpec({ volumeMounts: [{ name: 'files', mountPath }] }),
-        nodeName: pool.nodes[0],
         volumes: [{ name: 'files', emptyDir: {} }],
       };
       const ownerReferences = [
@@ -274,12 +285,13 @@ test('a crowded node has a short dialog, with each fact once', async (t) => {
         metadata: { name, ownerReferences },
         spec,
       });
+      await pool.bind(name, 0);
     }
   });
   assert.deepEqual((await ask(drainNode)).lines, [
     'Drain node n1? Files in emptyDir volumes will be lost.',
-    'The drain will finish, but mysql-0, pg-0, redis-0, search-0 will wait for the node.',
     'Lost volumes: uploads (files).',
+    'The drain will finish, but mysql-0, pg-0, redis-0, search-0 will wait for the node.',
     'This cordons the node, and evicts 8 pods. Pods that stay ready: 0 of 1 in mysql, 0 of 1 in pg, 0 of 1 in redis, 0 of 1 in search, 2 of 3 in zk.',
   ]);
 });

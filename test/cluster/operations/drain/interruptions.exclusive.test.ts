@@ -63,7 +63,7 @@ async function setUp(t: TestContext, nodes: readonly number[], protectedContexts
       pool.until(`the end, or ${progress}`, () => hasEnded || progress.test(messages.get(id) ?? ''));
     return { result, untilEndOr };
   };
-  /** Drains the first node until it waits for the successor of db-1. */
+  /** Drains the first node until db-0 waits for the successor of db-1. */
   const startUntilSuccessor = async () => {
     const drain = start(0, await plan(0));
     await drain.untilEndOr(/^Waiting for db-1: Starting/);
@@ -86,11 +86,8 @@ test("a protected context asks for the node's name before anything changes", asy
   const node = await cluster.get<{ spec: { unschedulable?: boolean } }>('node', name);
   assert.deepEqual([node?.spec.unschedulable, await isEvicted('db-0')], [undefined, false]);
 
-  const confirmed = answering(['Drain', name], drain);
-  await pool.until('a successor', () => pool.podsOn(1).length + pool.podsOn(2).length === 1);
-  await pool.setReady('db-0', true);
-  await confirmed;
-  assert.match(fake.texts('information').join(), / is drained: /);
+  await answering(['Drain', name], drain);
+  assert.match(fake.texts('information').join(), / is drained: .* Not ready yet: db-0 \(/);
 });
 
 test('a drain evicts no further pod after its node is uncordoned', async (t) => {
@@ -144,7 +141,5 @@ test('a drain that waits for a successor goes on after a restart of the API serv
   await cluster.restartApiServer({ downFor: 0 });
   assert.equal(await isEvicted('db-0'), false);
   await pool.setReady('db-1', true);
-  await drain.untilEndOr(/^Waiting for db-0: Starting/);
-  await pool.setReady('db-0', true);
   assert.deepEqual(await drain.result, { done: 3, failures: [] });
 });

@@ -6,12 +6,13 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { MongoClient } from 'mongodb';
+import { CancellationTokenSource } from 'vscode-jsonrpc';
 import { exclusiveCluster } from '../../../../dev/cluster/cluster.ts';
 import { ensureMongo } from '../../../../dev/cluster/mongo.ts';
 import { freePorts } from '../../../../dev/cluster/processes.ts';
 import { untilPasses } from '../../../../dev/lib/waiting.ts';
 import { TestWorker } from '../../../support/worker.ts';
-import { perform } from '../commandSupport.ts';
+import { perform, planOf, runPlan } from '../commandSupport.ts';
 import { type Live, Observer } from '../prediction/observer.ts';
 import { Pool } from './pool.ts';
 
@@ -89,9 +90,28 @@ class FakeKubelet {
   }
 }
 
+/** Cancels the first drain after one eviction. Each node follows at once, while successors are still starting. */
+async function drainAll(pool: Pool): Promise<void> {
+  const first = { type: 'drain', node: pool.nodes[0] ?? '' } as const;
+  const source = new CancellationTokenSource();
+  const run = runPlan(worker, first, await planOf(worker, first), source.token);
+  await pool.until('the first eviction', () => pool.readyPods('db') < 3);
+  source.cancel();
+  await assert.rejects(run, { code: 'cancelled' });
+  for (const [at, node] of pool.nodes.entries()) {
+    const { drain } = await perform(worker, { type: 'drain', node });
+    assert.ok(drain?.sets.every(({ fewest }) => fewest === 2));
+    await pool.until('an empty node', () => pool.podsOn(at).length === 0);
+    if (at < 2) await pool.cordon(node, false);
+  }
+}
+
 const drains = {
-  Drain: { fewest: 2, run: (node: string) => perform(worker, { type: 'drain', node }) },
-  kubectl: { fewest: 1, run: (node: string) => cluster.must(['drain', node, '--ignore-daemonsets']) },
+  'Drain of all nodes': { fewest: 2, run: drainAll },
+  kubectl: {
+    fewest: 1,
+    run: (pool: Pool) => cluster.must(['drain', pool.nodes[0] ?? '', '--ignore-daemonsets']),
+  },
 };
 
 for (const [tool, { fewest: expected, run }] of Object.entries(drains)) {
@@ -136,8 +156,8 @@ for (const [tool, { fewest: expected, run }] of Object.entries(drains)) {
     })();
     const fewest = pool.countFewest(['db']);
     try {
-      await run(pool.nodes[0] ?? '');
-      await pool.until('the successors', () => pool.podsOn(0).length === 0 && pool.readyPods('db') === 3);
+      await run(pool);
+      await pool.until('the successors', () => fewest.get('db') !== 3 && pool.readyPods('db') === 3);
     } finally {
       isDraining = false;
       await writing;

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Cluster } from '../../../../dev/cluster/cluster.ts';
-import { unreadyLabel } from '../../../../dev/cluster/kwok.ts';
+import { held, unreadyLabel } from '../../../../dev/cluster/kwok.ts';
 import { workload } from '../../../../dev/cluster/workload.ts';
 import { eventually } from '../../../../dev/lib/waiting.ts';
 import { isReady, type Live, type Observer, View } from '../prediction/observer.ts';
@@ -26,6 +26,8 @@ export interface SetOptions {
   readonly isParallel?: boolean;
   readonly isOnePerNode?: boolean;
   readonly container?: object;
+  /** Further fields of the pods' spec. */
+  readonly rules?: object;
   /** True if a pod becomes ready only with {@link Pool.setReady}. */
   readonly isProbedByTest?: boolean;
 }
@@ -76,6 +78,7 @@ export class Pool implements AsyncDisposable {
     isParallel,
     isOnePerNode,
     container,
+    rules,
     isProbedByTest,
   }: SetOptions): Promise<void> {
     const { namespace } = this;
@@ -109,10 +112,33 @@ export class Pool implements AsyncDisposable {
       podSpec: {
         ...this.podSpec({ volumeMounts: [{ name: 'data', mountPath: '/data' }], ...container }),
         ...(isOnePerNode && { affinity: onePerNode(name) }),
+        ...rules,
       },
     });
     await this.#cluster.create(namespace, manifest);
     for (const [ordinal, { node }] of members.entries()) await this.bind(`${name}-${ordinal}`, node);
+  }
+
+  /** Creates a Deployment or a Job that keeps running, and puts its pods on these nodes. */
+  async addWorkload(
+    kind: 'Deployment' | 'Job',
+    name: string,
+    nodes: readonly number[],
+    spec: object = {},
+  ): Promise<void> {
+    const podSpec = { ...this.podSpec(), ...spec };
+    const metadata = { labels: { app: name }, annotations: held };
+    const template = { metadata, spec: { ...podSpec, restartPolicy: 'Never' } };
+    await this.#cluster.create(
+      this.namespace,
+      kind === 'Job'
+        ? { apiVersion: 'batch/v1', kind, metadata: { name }, spec: { parallelism: nodes.length, template } }
+        : workload(kind, name, { spec: { replicas: nodes.length }, podSpec }),
+    );
+    const pods = () => this.view.all('Pod').filter((pod) => pod.metadata.labels?.['app'] === name);
+    await this.until(`the pods of ${name}`, () => pods().length === nodes.length);
+    for (const [at, pod] of pods().entries()) await this.bind(pod.metadata.name, nodes[at] ?? 0);
+    if (kind !== 'Job') await this.until(name, () => this.readyPods(name) === nodes.length);
   }
 
   /** Schedules a pod in place of the scheduler. */
@@ -169,6 +195,14 @@ export class Pool implements AsyncDisposable {
   async setReady(name: string, isPodReady: boolean): Promise<void> {
     const labels = { [unreadyLabel]: isPodReady ? null : 'true' };
     await this.#cluster.patch('pod', name, this.namespace, { metadata: { labels } });
+  }
+
+  /** Makes a ready pod fail. A simulated pod gets a new start time then, and would look like a starting one. */
+  async breakPod(name: string): Promise<void> {
+    await this.setReady(name, false);
+    await this.until(`${name} fails`, () => !isReady(this.view.named('Pod', name) as Live));
+    const startTime = new Date(Date.now() - 60_000).toISOString();
+    await this.#cluster.patch('pod', `${name}/status`, this.namespace, { status: { startTime } });
   }
 
   readyPods(app: string): number {

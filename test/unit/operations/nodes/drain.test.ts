@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { cancelled } from '../../../../src/base/errors.ts';
 import { delay } from '../../../../src/base/waiting.ts';
 import { changes } from '../../../../src/kube/api/api.ts';
 import { dialogText, findHeadline } from '../../../../src/plans/dialog/dialogText.ts';
@@ -208,7 +209,7 @@ test("a drain can't finish if a pod tolerates the cordon, and has no other node"
   const api = apiWithSet({ template: { spec: { tolerations: [{ operator: 'Exists' }] } } });
   assert.match(dialogText(await api.plan(drain))[0] ?? '', /^db-0, db-1 will return to the node/);
   api.put('Node', 'n2', { status: { conditions: [{ type: 'Ready', status: 'True' }] } });
-  assert.equal(dialogText(await api.plan(drain))[0], 'The drain will finish.');
+  assert.match(dialogText(await api.plan(drain))[0] ?? '', /should finish, but db-0, db-1 may return/);
 });
 
 test('the dialog names the price of a pod that is evicted only if its budget is relaxed', async () => {
@@ -218,11 +219,17 @@ test('the dialog names the price of a pod that is evicted only if its budget is 
   assert.match(dialogText(await api.plan(drain)).join(), /If the change goes on: The primary is affected/);
 });
 
-test('Drain stops if a held pod can go after all, while its peer is down', async () => {
+test('a held pod waits for the minimum if its budget lets it go after all', async () => {
   const api = twoNodes();
   addBudget(api, { maxUnavailable: 1 });
   for (const pod of ['db-0', 'db-1']) tie(api, pod);
-  assert.match(await api.run(await api.plan(drain)), /^Stopped, because db-0 can be evicted now/);
+  const plan = await api.plan(drain);
+  assert.match(dialogText(plan).join(), /evicts up to 2 pods\. Pods that stay ready: 1 of 2 in db/);
+  let turns = 0;
+  const untilPeersAreReady = () => (++turns < 5 ? Promise.resolve() : Promise.reject(cancelled()));
+  await assert.rejects(api.run(plan, { watches: { ...fakeWatches, untilPeersAreReady } }), {
+    code: 'cancelled',
+  });
   assert.deepEqual(api.writes, ['PATCH n1', 'DELETE db-1']);
 });
 

@@ -1,0 +1,83 @@
+import type { V1Job } from '@kubernetes/client-node';
+import { ifForbidden } from '../../base/errors.ts';
+import { isHelperName } from '../../domain/names.ts';
+import { getObject } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
+import type { Risk } from '../../plans/dialog/riskTypes.ts';
+import { budgetsOf } from '../../plans/model/budgets.ts';
+import { controllerOf, isPod, type PodItem, types } from '../../plans/model/item.ts';
+import type { Model } from '../../plans/model/model.ts';
+import type { StepObject } from '../../plans/model/refs.ts';
+import { inParallel, type Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import { pathOf } from '../../plans/steps/helpers/requests.worker.ts';
+
+// What a drain costs the Jobs and Deployments, whose controllers aren't simulated.
+
+export async function interruptedWorkloads(
+  snapshot: Snapshot,
+  pods: readonly PodItem[],
+  expected: Model,
+): Promise<readonly Risk[]> {
+  return [...(await jobRisks(snapshot, pods)), ...deploymentRisks(expected)];
+}
+
+async function jobRisks({ client, signal }: Snapshot, pods: readonly PodItem[]): Promise<readonly Risk[]> {
+  const running = pods.filter(
+    (pod) =>
+      controllerOf(pod)?.kind === 'Job' && !pod.hasEnded && !pod.isTerminating && !isHelperName(pod.name),
+  );
+  const jobs = [...Map.groupBy(running, (pod) => controllerOf(pod)?.uid).values()].map((own) => {
+    const [pod] = own as [PodItem];
+    const { name = '', uid } = controllerOf(pod) ?? {};
+    return { object: { ...types.Job, namespace: pod.namespace, name, uid }, evicted: own.length };
+  });
+  const failing = new Set<StepObject>();
+  await inParallel(jobs, async ({ object, evicted }) => {
+    const job = await getObject<Json<V1Job>>(client, pathOf(object), signal).catch(ifForbidden(undefined));
+    if (job && failsAfter(job, evicted)) failing.add(object);
+  });
+  const codeOf = (job: StepObject) => (failing.has(job) ? 'drain-fails-job' : 'drain-restarts-job');
+  const byCode = Map.groupBy(
+    jobs.map(({ object }) => object),
+    codeOf,
+  );
+  return [...byCode].map(([code, objects]) => ({ code, objects }));
+}
+
+/** Follows pkg/controller/job. Rules for exit codes are left out, because these are unknown. */
+function failsAfter({ spec = {}, status = {} }: Json<V1Job>, evicted: number): boolean {
+  const { action } =
+    spec.podFailurePolicy?.rules?.find(({ onPodConditions }) =>
+      onPodConditions?.some(
+        ({ type, status: value = 'True' }) => type === 'DisruptionTarget' && value === 'True',
+      ),
+    ) ?? {};
+  if (action === 'Ignore') return false;
+  if (action === 'FailJob' || action === 'FailIndex' || spec.backoffLimitPerIndex === 0) return true;
+  return (status.failed ?? 0) + evicted > (spec.backoffLimit ?? 6);
+}
+
+/** A budget that needs a ready pod makes the drain wait for one. */
+function deploymentRisks(model: Model): readonly Risk[] {
+  const ready = [...model.state.items.values()]
+    .filter(isPod)
+    .filter((pod) => controllerOf(pod)?.kind === 'ReplicaSet' && model.wasServing(pod));
+  const isUnprotected = (pod: PodItem): boolean =>
+    model.cordoned.has(pod.node ?? '') &&
+    !budgetsOf(model, pod).some(({ raw }) => raw.status?.desiredHealthy);
+  const emptied = [...Map.groupBy(ready, (pod) => `${pod.namespace}/${deploymentOf(pod)}`).values()].filter(
+    (pods) => pods.every(isUnprotected),
+  );
+  const byDuration = Map.groupBy(emptied, (pods) => pods.every(({ uid }) => model.stranded.has(uid)));
+  return [...byDuration].map(([isLasting, all]) => ({
+    code: 'drain-outage',
+    names: all.map(([pod]) => deploymentOf(pod as PodItem)),
+    isLasting,
+  }));
+}
+
+function deploymentOf(pod: PodItem): string {
+  const { name = '' } = controllerOf(pod) ?? {};
+  const suffix = `-${pod.labels['pod-template-hash']}`;
+  return name.endsWith(suffix) ? name.slice(0, -suffix.length) : name;
+}

@@ -32,7 +32,7 @@ test('the table of a map keeps the focus while nodes are added and removed', { s
     assert.deepEqual((await names.allTextContents()).slice(0, 3), ['node-3', 'node-6', 'node-6b']);
   });
   assert.equal(await page.locator(':focus').textContent(), 'node-99');
-  assert.equal(await page.getByRole('columnheader').count(), 5);
+  assert.equal(await page.getByRole('columnheader').count(), 7);
   await page.getByRole('button', { name: 'Next Page' }).click();
   await page.getByText('51–100 of 499').waitFor();
 });
@@ -106,6 +106,23 @@ test('shows a missing permission until it is granted', { skip }, async () => {
   await browser.page.getByText(problem).waitFor();
   await browser.send({ notice: '', content: { ...grouped, tiles: nodes(3) } });
   await browser.page.getByText(problem).waitFor({ state: 'detached' });
+});
+
+const versions = { kernel: '6.1.119-129.201.amzn2023.x86_64', kubelet: 'v1.37.1-eks-aeac579' };
+
+test('the table of a map shows the kernel and the kubelet', { skip }, async () => {
+  await using browser = await openPageBrowser('map');
+  const { page } = browser;
+  await browser.send({ content: { ...grouped, tiles: nodes(1).map((tile) => ({ ...tile, ...versions })) } });
+  await page.getByRole('button', { name: 'Show as Table' }).click();
+  for (const name of Object.values(versions)) await page.getByRole('cell', { name }).waitFor();
+});
+
+test("a DaemonSet's table shows the kernel and the kubelet in a wide editor", { skip }, async () => {
+  await using browser = await openPageBrowser('page');
+  const { members, ...rest } = daemonSetPage(['a']);
+  await browser.send({ page: { ...rest, members: members.map((line) => ({ ...line, ...versions })) } });
+  for (const name of Object.values(versions)) await browser.page.getByRole('cell', { name }).waitFor();
 });
 
 test('switches to the table when a screen reader is turned on', { skip }, async () => {

@@ -1,5 +1,6 @@
 import type { Reason } from '../../state/causes/reason.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
+import type { NodeVersions } from '../../state/objects/objects.ts';
 import type { PodCount } from '../../views/rows/rows.ts';
 
 // The map of a cluster's or a DaemonSet's nodes. The worker computes it, and the webview draws it.
@@ -7,7 +8,7 @@ import type { PodCount } from '../../views/rows/rows.ts';
 /** The state of a DaemonSet's pod, or the state of a node and its pods. */
 export type TileState = MemberState | 'nodeNotReady' | 'podsNotReady' | 'cordoned';
 
-export interface Tile extends PodCount {
+export interface Tile extends PodCount, NodeVersions {
   readonly name: string;
   readonly state: TileState;
   /** The node's value for the `groupBy` label. */

@@ -46,7 +46,8 @@ export function nodeTile(node: Node, groupBy: string, sources: RowSources): Tile
   const { name } = node.meta;
   const pods = shownPodsOn(name, sources);
   const unlisted = sources.unlisted?.('pods');
-  const tile = { name, ...groupOf(node, groupBy), ...podCount(pods, sources) };
+  const { kernel, kubelet } = node;
+  const tile = { name, kernel, kubelet, ...groupOf(node, groupBy), ...podCount(pods, sources) };
   if (!isNodeReady(node)) {
     const reason = networkReason(name, podSources(sources));
     return { ...tile, state: 'nodeNotReady', ...nodeProblem(node), ...(reason && { reason }) };

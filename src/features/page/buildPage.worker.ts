@@ -9,7 +9,7 @@ import { hasNoNodes } from '../../state/causes/setReasons.ts';
 import { WORST_FIRST } from '../../state/members/memberState.ts';
 import { nodeChangedAt, type StateFacts } from '../../state/members/podState.ts';
 import { managerText } from '../../state/objects/managers.ts';
-import type { Node, SetObject } from '../../state/objects/objects.ts';
+import type { Node, NodeVersions, SetObject } from '../../state/objects/objects.ts';
 import { type Amount, type Fullness, fullPercent, isFull, type Usage } from '../../state/objects/usage.ts';
 import { podDenials } from '../../views/rows/childRows.ts';
 import { explainSet, type Explanation, quotedLogs } from '../../views/rows/explanations.ts';
@@ -278,7 +278,8 @@ function buildLine(
   const { view, now } = from.sources;
   const { pod } = row;
   const node = row.type === 'nodeMember' ? row.node : pod?.node;
-  const zone = view.node(node ?? '')?.meta.labels[ZONE];
+  const host = view.node(node ?? '');
+  const zone = host?.meta.labels[ZONE];
   const cause = lineCause(row);
   return {
     id,
@@ -289,6 +290,7 @@ function buildLine(
     cause: cause && visibleLine(cause.summary),
     role: roleText(pod?.role),
     ...(row.type === 'nodePod' ? { namespace: row.pod.ref.namespace } : { node, zone }),
+    ...(row.type === 'nodeMember' && nodeVersions(host)),
     isOutdated: pod?.updated === false,
     ...(pod && {
       version: versions[view.pod(pod.ref.uid)?.revision ?? ''],
@@ -298,6 +300,10 @@ function buildLine(
     }),
     ...(row.usage && usageMeters(row.usage)),
   };
+}
+
+function nodeVersions({ kernel = '', kubelet = '' }: NodeVersions = {}): NodeVersions {
+  return { kernel: visible(kernel), kubelet: visible(kubelet) };
 }
 
 /** The passing explanations of a DaemonSet's rollout would push the other lines up and down. */

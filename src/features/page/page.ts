@@ -1,5 +1,6 @@
 import type { ResponsibleObject } from '../../state/causes/responsibleObject.ts';
 import type { Phase } from '../../state/members/podHistory.ts';
+import type { NodeVersions } from '../../state/objects/objects.ts';
 import type { NodeRef, SetRef } from '../../state/objects/refs.ts';
 import type { Row } from '../../views/rows/rows.ts';
 import type { Presentation } from '../../views/text/rowText.ts';
@@ -70,7 +71,7 @@ export interface Meter {
 }
 
 /** A line of the table: an ordinal or a node of a set, or a pod on a node. */
-export interface MemberLine extends Icon {
+export interface MemberLine extends Icon, NodeVersions {
   /** Stays the same when the pod is re-created, unless it is a node's second pod. */
   readonly id: string;
   readonly name: string;

@@ -218,7 +218,13 @@ export interface Pod {
   readonly ephemeralClaims?: readonly string[];
 }
 
-export interface Node {
+/** The versions that patching a node changes. Each is absent until the kubelet has reported it. */
+export interface NodeVersions {
+  readonly kernel?: string | undefined;
+  readonly kubelet?: string | undefined;
+}
+
+export interface Node extends NodeVersions {
   readonly kind: 'Node';
   readonly meta: Meta;
   readonly unschedulable: boolean;

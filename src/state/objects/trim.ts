@@ -472,9 +472,12 @@ function duringRepair(container: ContainerFacts): ContainerFacts {
 export function trimNode(raw: unknown): Node {
   const node = raw as Json<V1Node>;
   const allocatable = trimAmounts(node.status?.allocatable);
+  const { kernelVersion, kubeletVersion } = node.status?.nodeInfo ?? {};
   return {
     kind: 'Node',
     meta: trimMeta(node.metadata),
+    ...(kernelVersion && { kernel: intern(kernelVersion) }),
+    ...(kubeletVersion && { kubelet: intern(kubeletVersion) }),
     unschedulable: node.spec?.unschedulable ?? false,
     taints: (node.spec?.taints ?? []).map((taint) => ({
       key: intern(taint.key ?? ''),

@@ -143,7 +143,14 @@ export const NODE: Message = {
       5: ['taints', { 1: ['key', 'string'], 2: ['value', 'string'], 3: ['effect', 'string'] }, 'repeated'],
     },
   ],
-  3: ['status', { 2: ['allocatable', 'quantities'], 4: ['conditions', condition, 'repeated'] }],
+  3: [
+    'status',
+    {
+      2: ['allocatable', 'quantities'],
+      4: ['conditions', condition, 'repeated'],
+      7: ['nodeInfo', { 4: ['kernelVersion', 'string'], 7: ['kubeletVersion', 'string'] }],
+    },
+  ],
 };
 
 export const CLAIM: Message = {

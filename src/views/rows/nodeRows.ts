@@ -6,7 +6,7 @@ import { ageBeside, memberOf, podsAt } from '../../state/members/member.ts';
 import { isNodeReady, podFacts, type StateFacts } from '../../state/members/podState.ts';
 import { isUpdated, needsCurrentHash } from '../../state/members/rollout.ts';
 import { placementOn } from '../../state/needs/placement.ts';
-import type { Meta, Node, Pod, SetObject } from '../../state/objects/objects.ts';
+import type { Meta, Node, NodeVersions, Pod, SetObject } from '../../state/objects/objects.ts';
 import { isTrue } from '../../state/objects/podStatus.ts';
 import { clusterRef, setRef } from '../../state/objects/refs.ts';
 import { withNodesProblem } from './childRows.ts';
@@ -23,8 +23,27 @@ export function nodeRows(sources: RowSources): readonly Row[] {
         .nodesWithPods()
         .map((name) => unlistedNodeRow(name, sources))
         .filter(({ pods }) => pods > 0)
-    : (view.nodes ?? []).map((node) => nodeRow(node, sources));
+    : listedNodeRows(view.nodes ?? [], sources);
   return withNodesProblem(rows, '', sources);
+}
+
+/** A row that stays the same object isn't serialized again. */
+const rowsWithVersions = new WeakMap<NodeRow, NodeRow>();
+
+/** Adds the versions that differ between nodes, so that users see which nodes are patched. */
+function listedNodeRows(nodes: readonly Node[], sources: RowSources): readonly NodeRow[] {
+  const differs = (part: keyof NodeVersions) =>
+    new Set(nodes.map((node) => node[part]).filter(Boolean)).size > 1;
+  const [showsKernel, showsKubelet] = [differs('kernel'), differs('kubelet')];
+  return nodes.map((node) => {
+    const row = nodeRow(node, sources);
+    const kernel = showsKernel ? node.kernel : undefined;
+    const kubelet = showsKubelet ? node.kubelet : undefined;
+    let shown = rowsWithVersions.get(row) ?? row;
+    if (shown.kernel !== kernel || shown.kubelet !== kubelet)
+      rowsWithVersions.set(row, (shown = { ...row, kernel, kubelet }));
+    return shown;
+  });
 }
 
 /** Returns the pods of a node in the shown namespaces. */

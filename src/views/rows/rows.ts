@@ -6,6 +6,7 @@ import type { MemberState } from '../../state/members/memberState.ts';
 import type { PodFacts, UnhealthyContainer } from '../../state/members/podState.ts';
 import type { RolloutBlocker } from '../../state/members/rollout.ts';
 import type { Manager } from '../../state/objects/managers.ts';
+import type { NodeVersions } from '../../state/objects/objects.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 import type { ClusterRef, LabeledContext, NodeRef, PodRef, SetRef } from '../../state/objects/refs.ts';
 import type { Fullness, Usage } from '../../state/objects/usage.ts';
@@ -241,7 +242,8 @@ export interface PodCount {
   readonly isOfSelection?: true;
 }
 
-export interface NodeRow extends PodCount, MeasuredRow, NodeRef {
+/** Has a version only in the Nodes view, and only if that version differs between nodes. */
+export interface NodeRow extends PodCount, MeasuredRow, NodeRef, NodeVersions {
   readonly type: 'node';
   readonly uid: string;
   readonly ready: boolean;

@@ -204,6 +204,8 @@ function nodeText(row: NodeRow): RowText {
     row.ready ? '' : stateText('notReady'),
     row.unschedulable ? l10n.t('cordoned') : '',
     row.unreadyPods === undefined ? '' : l10n.t('{0} not ready', row.unreadyPods),
+    row.kernel && l10n.t('kernel {0}', row.kernel),
+    row.kubelet && l10n.t('kubelet {0}', row.kubelet),
     nodePodsText(row),
     shareText(row.usage),
   );

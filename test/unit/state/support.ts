@@ -164,6 +164,7 @@ export function node(
     ready?: boolean;
     conditions?: readonly object[] | undefined;
     allocatable?: Record<string, string>;
+    nodeInfo?: object;
   } = {},
 ): Node {
   return trimNode({
@@ -173,6 +174,7 @@ export function node(
       conditions: options.conditions ?? [
         { type: 'Ready', status: options.ready === false ? 'False' : 'True', lastTransitionTime: ago(120) },
       ],
+      nodeInfo: options.nodeInfo,
       ...(options.allocatable ? { allocatable: options.allocatable } : {}),
     },
   });

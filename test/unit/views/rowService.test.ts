@@ -417,3 +417,25 @@ describe('resource usage', () => {
     }
   });
 });
+
+test('the rows of nodes show only the versions that differ between nodes', () => {
+  const running = (name: string, kernelVersion: string, kubeletVersion = 'v1.37.0') =>
+    node(name, { nodeInfo: { kernelVersion, kubeletVersion } });
+  // A node that hasn't reported its versions makes no difference.
+  const screen = new Screen({ nodes: [running('n1', '6.8'), running('n2', '6.8'), node('n3')] });
+  screen.rows('nodes', '');
+  const pushedAfter = (changed: Node) => {
+    screen.put('nodes', changed);
+    screen.computed();
+    return screen.changes.splice(0).map(({ row }) => row && present(row).accessibilityLabel);
+  };
+  assert.deepEqual(pushedAfter(running('n1', '6.12')), [
+    'Node n1, kernel 6.12 · no sets',
+    'Node n2, kernel 6.8 · no sets',
+  ]);
+  assert.deepEqual(pushedAfter(running('n2', '6.12', 'v1.37.1')), [
+    'Node n1, kubelet v1.37.0 · no sets',
+    'Node n2, kubelet v1.37.1 · no sets',
+  ]);
+  assert.deepEqual(pushedAfter(running('n1', '6.12', 'v1.37.1')), ['Node n1, no sets', 'Node n2, no sets']);
+});

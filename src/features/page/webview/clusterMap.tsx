@@ -61,7 +61,15 @@ function TileTable({ tiles }: { tiles: Tiles }) {
       <table class="nodes" aria-label={l10n.t('Nodes')}>
         <thead>
           <tr>
-            {[l10n.t('Node'), ...group, l10n.t('State'), l10n.t('Since'), l10n.t('Details')].map((title) => (
+            {[
+              l10n.t('Node'),
+              ...group,
+              l10n.t('State'),
+              l10n.t('Since'),
+              l10n.t('Details'),
+              l10n.t('Kernel'),
+              l10n.t('Kubelet'),
+            ].map((title) => (
               <th>{title}</th>
             ))}
           </tr>
@@ -75,6 +83,8 @@ function TileTable({ tiles }: { tiles: Tiles }) {
               {cells(tile).map((text) => (
                 <td>{text}</td>
               ))}
+              <td>{visible(tile.kernel ?? '')}</td>
+              <td>{visible(tile.kubelet ?? '')}</td>
             </tr>
           ))}
         </tbody>

@@ -58,6 +58,18 @@ function visibleColumns({ kind, members }: Page): readonly Column[] {
     { title: l10n.t('CPU'), from: 780, cell: ({ cpu }) => cpu && <MeterView {...cpu} /> },
     { title: l10n.t('Memory'), from: 780, cell: ({ memory }) => memory && <MeterView {...memory} /> },
     { title: l10n.t('Volume'), from: 480, cell: ({ volume }) => volume && <MeterView {...volume} /> },
+    {
+      title: l10n.t('Kernel'),
+      from: 1100,
+      class: 'name',
+      cell: ({ kernel }) => kernel && <span title={kernel}>{kernel}</span>,
+    },
+    {
+      title: l10n.t('Kubelet'),
+      from: 1100,
+      class: 'name',
+      cell: ({ kubelet }) => kubelet && <span title={kubelet}>{kubelet}</span>,
+    },
   ];
   return all.filter(
     (column) => innerWidth >= (column.from ?? 0) && members.some((member) => column.cell(member)),

@@ -38,6 +38,12 @@ const crashed = {
 };
 
 describe('the map of all nodes', () => {
+  test("has each node's kernel and kubelet", () => {
+    const nodeInfo = { kernelVersion: '6.12', kubeletVersion: 'v1.37.1' };
+    const { tiles } = new Cluster({ nodes: [node('n1', { nodeInfo })] }).map().content();
+    assert.partialDeepStrictEqual(tiles, [{ kernel: '6.12', kubelet: 'v1.37.1' }]);
+  });
+
   test("doesn't show nodes as healthy until their pods are listed", () => {
     const cluster = new Cluster({ nodes: [node('n1'), node('n2', { ready: false })] });
     cluster.loading.add('pods');

@@ -33,7 +33,7 @@ export interface WorkloadStatus {
   /** The causes of other pods, each once. Absent if there are none. */
   readonly otherCauses?: readonly StatusCause[];
   readonly manager?: { readonly kind: string; readonly name: string };
-  /** The faults of its Services and budgets, each with its next step. Absent if there are none. */
+  /** The faults of its Services, budgets and placement, each with its next step. Absent if there are none. */
   readonly findings?: readonly Pick<LiveFinding, 'code' | 'message'>[];
 }
 

@@ -151,7 +151,7 @@ journey(
     assert.match((await window.dialog('Uncordon')).message, /^Uncordon node cordoned-1 in \S+\?$/);
     await page.getByText('1/1 ready').waitFor();
     // A missing Service is a finding, but no problem.
-    const findings = page.getByRole('list', { name: 'Services and budgets' });
+    const findings = page.getByRole('list', { name: 'Findings' });
     await findings.getByText("Service queue doesn't exist, so the pods have no DNS names.").waitFor();
     await window.milestone('finding');
     assert.equal(await page.locator('.problem').count(), 0);

@@ -11,6 +11,7 @@ import { nodeChangedAt, type StateFacts } from '../../state/members/podState.ts'
 import { managerText } from '../../state/objects/managers.ts';
 import type { Node, NodeVersions, SetObject } from '../../state/objects/objects.ts';
 import { type Amount, type Fullness, fullPercent, isFull, type Usage } from '../../state/objects/usage.ts';
+import { quorumFindings } from '../../state/session/setFindings.ts';
 import { podDenials } from '../../views/rows/childRows.ts';
 import { explainSet, type Explanation, quotedLogs } from '../../views/rows/explanations.ts';
 import { allMembers, memberId, memberRow } from '../../views/rows/memberRows.ts';
@@ -176,9 +177,11 @@ function setHeader(set: SetObject, from: PageSources): Header {
   };
 }
 
-function findingsOf({ meta }: SetObject, from: PageSources): Page['findings'] {
-  const findings = readAround(meta.namespace, from)?.findings.get(meta.uid);
-  return findings?.map(({ message, remedy }) => ({ message: visible(message), remedy: visible(remedy) }));
+function findingsOf(set: SetObject, from: PageSources): Page['findings'] {
+  const findings = readAround(set.meta.namespace, from)?.findings.get(set.meta.uid);
+  return findings
+    ?.concat(quorumFindings(set, from.sources.view))
+    .map(({ message, remedy }) => ({ message: visible(message), remedy: visible(remedy) }));
 }
 
 /** Says why the table of members is incomplete. */

@@ -155,7 +155,7 @@ export interface Page extends Icon {
   /** The name of the context, if `origin` has only its short name. */
   readonly fullContext?: string | undefined;
   readonly problem?: PageProblem | undefined;
-  /** The faults of a set's Services and budgets. Absent until these have been read. */
+  /** The faults of a set's Services, budgets and placement. Absent until the first two have been read. */
   readonly findings?: readonly { readonly message: string; readonly remedy: string }[] | undefined;
   readonly facts: readonly Fact[];
   readonly configMaps?: readonly string[] | undefined;

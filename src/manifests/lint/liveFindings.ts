@@ -15,9 +15,9 @@ import { rules } from './rules.ts';
 // Runs the rules for Services on live objects. Their messages are about files, so the texts here
 // say what a finding means for one set.
 
-/** A fault of a Service or a budget. It may be intended, so it is never a problem of the set. */
+/** A fault of a Service, a budget or a placement. It may be intended, so it is never a problem of the set. */
 export interface LiveFinding {
-  /** The code of the rule. */
+  /** The code of the rule, if the linter has one for this fault. */
   readonly code: string;
   readonly message: string;
   readonly remedy: string;

@@ -100,6 +100,8 @@ export interface StatefulSet extends SetBase {
   readonly whenDeleted: string;
   /** Set if its pods run a system that is known to stop without a majority of them. */
   readonly needsMajority?: true;
+  /** The ID of that system. Absent if each pod is a separate server. */
+  readonly quorumSystem?: string;
   /** Set if a container runs a known system, and may give it a password. */
   readonly hasLogin?: true;
   readonly stoppedBy?: StoppingOperation;

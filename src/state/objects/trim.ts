@@ -19,7 +19,7 @@ import { maskCredentials } from '../../base/mask.ts';
 import { ROLE_LABELS } from '../../domain/podLabels.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { hasLogin } from '../../systems/connectionStrings.ts';
-import { votingSystem } from '../../systems/members.ts';
+import { detectMembership, votingSystem } from '../../systems/members.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../needs/claims.ts';
 import { findGeneratedSecret, findNames } from '../needs/references.ts';
 import { literalCredentials } from './credentials.ts';
@@ -274,6 +274,7 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
   const { spec, status } = set;
   const { partition = 0, maxUnavailable } = spec?.updateStrategy?.rollingUpdate ?? {};
   const stoppedBy = readStoppingOperation(set);
+  const system = votingSystem(spec?.template?.spec?.containers);
   return {
     kind: 'StatefulSet',
     ...trimSet('StatefulSet', set),
@@ -286,7 +287,8 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
     claimTemplates: (spec?.volumeClaimTemplates ?? []).map(trimClaimTemplate),
     whenScaled: spec?.persistentVolumeClaimRetentionPolicy?.whenScaled ?? 'Retain',
     whenDeleted: spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted ?? 'Retain',
-    ...(votingSystem(spec?.template?.spec?.containers) && { needsMajority: true }),
+    ...(system && { needsMajority: true }),
+    ...(system && detectMembership(set)?.type !== 'separate' && { quorumSystem: system }),
     ...(spec?.template?.spec?.containers?.some(hasLogin) && { hasLogin: true }),
     ...(stoppedBy && { stoppedBy }),
     status: {

@@ -5,6 +5,7 @@ import { listAll, METADATA_LIST } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Json } from '../../kube/api/types.ts';
 import type { LiveFinding } from '../../manifests/lint/liveFindings.ts';
+import { isLeftover } from '../members/ordinalMembers.ts';
 import { selects } from '../needs/placement.ts';
 import type { SetObject } from '../objects/objects.ts';
 import type { StoreView } from '../store/storeView.ts';
@@ -24,6 +25,8 @@ const EVICTABLE_PODS = {
   accept: METADATA_LIST,
   query: { labelSelector: 'statefulset.kubernetes.io/pod-name' },
 };
+
+const JOB_PODS = { accept: METADATA_LIST, query: { labelSelector: 'batch.kubernetes.io/job-name' } };
 
 /** The Services and budgets around sets. */
 export interface Surroundings {
@@ -64,12 +67,14 @@ export async function readSurroundings(
     import('../../manifests/lint/liveFindings.ts'),
   ]);
   const servicesIn = services instanceof UserError ? undefined : byNamespace(services);
-  const budgetsIn = byNamespace(
-    budgets instanceof UserError ? [] : budgets.filter((budget) => isBlocking(budget, store)),
+  const blockingBudgets = orNone(budgets).filter(
+    (budget) => syncFailure(budget) || isBlocking(budget, store),
   );
+  const budgetsIn = byNamespace(blockingBudgets);
   // An operator can add any label to a pod, and the store keeps only a few.
   const pods = budgetsIn.size === 0 ? [] : await list<Pod>('v1', 'Pod', 'pods', EVICTABLE_PODS);
-  const podsIn = byNamespace(pods instanceof UserError ? [] : pods);
+  const jobPods = blockingBudgets.some(syncFailure) ? await list<Pod>('v1', 'Pod', 'pods', JOB_PODS) : [];
+  const [podsIn, jobPodsIn] = [byNamespace(orNone(pods)), byNamespace(orNone(jobPods))];
   const allSets = store.sets(namespace === undefined ? undefined : [namespace]);
   const findings = new Map<string, readonly LiveFinding[]>();
   for (const [name, sets] of Map.groupBy(allSets, ({ meta }) => meta.namespace)) {
@@ -83,7 +88,8 @@ export async function readSurroundings(
       const blocking = (budgetsIn.get(name) ?? []).filter(({ spec }) =>
         ownPods.some(({ metadata = {} }) => selects(spec?.selector, metadata)),
       );
-      findings.set(set.meta.uid, [...ofServices, ...blocking.map(budgetFinding)]);
+      const ofBudgets = blocking.map((budget) => budgetFinding(budget, jobPodsIn.get(name) ?? []));
+      findings.set(set.meta.uid, [...ofServices, ...ofBudgets]);
     }
   }
   return { services, findings };
@@ -98,7 +104,51 @@ export async function readFindings(
   const distinct = [...new Set(namespaces)];
   const scopes = distinct.length > 1 && !session.namespaces ? [undefined] : distinct;
   const all = await Promise.all(scopes.map((namespace) => readSurroundings(session, namespace, signal)));
-  return new Map(all.flatMap(({ findings }) => [...findings]));
+  const findings = new Map(all.flatMap(({ findings }) => [...findings]));
+  for (const set of session.store.sets(distinct)) {
+    const { uid } = set.meta;
+    findings.set(uid, [...(findings.get(uid) ?? []), ...quorumFindings(set, session.store)]);
+  }
+  return findings;
+}
+
+/**
+ * Finds the node that has the majority of a quorum. Other sets of the same system and release, such as an
+ * arbiter, may vote too. Their pods count as members on other nodes, so that the finding holds either way.
+ */
+export function quorumFindings(set: SetObject, store: StoreView): readonly LiveFinding[] {
+  if (set.kind !== 'StatefulSet' || !set.quorumSystem || !hasPods(set)) return [];
+  const releaseOf = ({ meta }: SetObject) => meta.labels['app.kubernetes.io/instance'];
+  const members = store
+    .sets([set.meta.namespace])
+    .filter((other) => other.kind === 'StatefulSet')
+    .filter((other) => other.quorumSystem === set.quorumSystem && releaseOf(other) === releaseOf(set))
+    .reduce((sum, { replicas }) => sum + replicas, 0);
+  const pods = store
+    .podsOf(set.meta.uid)
+    .filter((pod) => pod.meta.deleting === undefined && !isLeftover(pod, store));
+  const [node, podsOnNode = []] =
+    [...Map.groupBy(pods, ({ nodeName }) => nodeName)].find(([, { length }]) => length * 2 > members) ?? [];
+  // A cluster with one node has no other place for the pods.
+  if (!node || members < 3 || (store.nodes ?? store.nodesWithPods()).length < 2) return [];
+  return [
+    {
+      code: 'quorum-on-one-node',
+      message: l10n.t(
+        'Node {0} has {1} of the {2} pods, so its failure can cost the quorum.',
+        node,
+        podsOnNode.length,
+        set.replicas,
+      ),
+      remedy: l10n.t(
+        "Spread the members over at least three nodes, for example with topologySpreadConstraints. A pod with a local volume can't move.",
+      ),
+    },
+  ];
+}
+
+function orNone<T>(list: readonly T[] | UserError): readonly T[] {
+  return list instanceof UserError ? [] : list;
 }
 
 function byNamespace<T extends Service | Budget | Pod>(objects: readonly T[]) {
@@ -124,7 +174,30 @@ function isBlocking({ metadata, spec, status }: Budget, store: StoreView): boole
   return expectedPods > 0 && desiredHealthy >= expectedPods + missingPods;
 }
 
-function budgetFinding({ metadata: { name = '' } = {} }: Budget): LiveFinding {
+/** Returns the condition of a budget whose pods the disruption controller can't count (`failSafe`). */
+function syncFailure({ status }: Budget) {
+  return status?.conditions?.find(({ reason }) => reason === 'SyncFailed');
+}
+
+function budgetFinding(budget: Budget, jobPods: readonly Pod[]): LiveFinding {
+  const { name = '' } = budget.metadata ?? {};
+  const failure = syncFailure(budget);
+  if (failure) {
+    const job = jobPods
+      .filter(({ metadata = {} }) => selects(budget.spec?.selector, metadata))
+      .flatMap(({ metadata }) => metadata?.ownerReferences ?? [])
+      .find(({ kind }) => kind === 'Job')?.name;
+    const problem = l10n.t(
+      "PodDisruptionBudget {0} can't count its pods, so it allows no eviction (SyncFailed: {1}).",
+      name,
+      failure.message ?? '',
+    );
+    return {
+      code: 'budget-sync-failed',
+      message: job ? `${problem} ${l10n.t('It also selects a pod of Job {0}.', job)}` : problem,
+      remedy: l10n.t("If the budget is meant only for this workload's pods, narrow its selector."),
+    };
+  }
   return {
     code: 'budget-blocks-evictions',
     message: l10n.t("PodDisruptionBudget {0} allows no eviction, so its pods' nodes can't be drained.", name),

@@ -212,3 +212,58 @@ test("an operator's budget for the primary is a finding, without advice to weake
   assert.match(stdout, /allows no eviction.*An operator or chart may intend this/);
   assert.doesNotMatch(stdout, /maxUnavailable/);
 });
+
+test("quotes a budget that can't count its pods, and names the Job that it selects", async (t) => {
+  const job = (name: string, labels: object) => ({
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { name },
+    spec: { template: { metadata: { labels }, spec: { restartPolicy: 'Never', containers } } },
+  });
+  const jobs = [job('audit', { app: 'audit' }), job('backup', labels)];
+  const namespace = await createSet(t, service('journal'), ...jobs, budget({ maxUnavailable: 1 }));
+  const message =
+    /PodDisruptionBudget journal can't count its pods, so it allows no eviction \(SyncFailed: jobs\.batch does not implement the scale subresource\)\. It also selects a pod of Job backup\./;
+  await untilPasses(async () => {
+    const { code, stdout } = await cliStatus(cluster.kubeconfig, '-n', namespace);
+    assert.match(stdout, message);
+    assert.equal(code, 0);
+  });
+  const { page } = await openPage(t, namespace);
+  await page.until(({ findings }) => assert.match(findings?.[0]?.message ?? '', message));
+
+  await cluster.must(['-n', namespace, 'delete', 'job', 'backup']);
+  await untilPasses(async () => {
+    const [status] = await statuses(cluster.kubeconfig, '-n', namespace);
+    assert.deepEqual([status?.name, status?.findings], ['journal', undefined]);
+  });
+});
+
+test('the page and status name the node that has the majority of a quorum', async (t) => {
+  const { name: namespace } = await testNamespace(cluster, 'findings');
+  t.after(() => cluster.removeNamespace(namespace));
+  const etcd = [{ ...containers[0], image: 'quay.io/coreos/etcd:v3.6.0' }];
+  const crowded = workload('StatefulSet', 'journal', {
+    spec: { replicas: 3, serviceName: 'journal' },
+    podSpec: { containers: etcd, nodeName: 'worker-1' },
+  });
+  await cluster.create(namespace, crowded, service('journal'));
+  await untilReady(cluster, namespace, 'journal');
+  const message = /^Node worker-1 has 3 of the 3 pods/;
+  const [status] = await statuses(cluster.kubeconfig, '-n', namespace);
+  assert.equal(status?.severity, 'ok');
+  assert.match(status.findings?.[0]?.message ?? '', message);
+  const { page } = await openPage(t, namespace);
+  await page.until(({ findings }) => assert.match(findings?.[0]?.message ?? '', message));
+});
+
+test("a DaemonSet's page has the kernel and the kubelet of each node", async (t) => {
+  const { name: namespace } = await testNamespace(cluster, 'findings');
+  t.after(() => cluster.removeNamespace(namespace));
+  await cluster.create(namespace, workload('DaemonSet', 'agent', { podSpec: { containers } }));
+  const { page } = await openPage(t, namespace);
+  await page.until(({ members }) => {
+    const line = members.find(({ id }) => id === 'worker-1');
+    assert.match(`${line?.kernel} ${line?.kubelet}`, /^simulated kwok-/);
+  });
+});

@@ -70,7 +70,7 @@ function Header({ page, buttons }: { page: Page; buttons: readonly Button[] }) {
 function Findings({ page: { findings = [] } }: { page: Page }) {
   if (findings.length === 0) return null;
   return (
-    <ul class="findings" aria-label={l10n.t('Services and budgets')}>
+    <ul class="findings" aria-label={l10n.t('Findings')}>
       {findings.map(({ message, remedy }) => (
         <li key={message}>
           <Codicon icon="info" />

@@ -78,7 +78,7 @@ export type Operation = (
     }
   | { readonly type: 'cordon'; readonly nodes: readonly Named[]; readonly unschedulable: boolean }
   /** With `onlyPreviews`, the plan needs no permission to drain, and can't run. */
-  | { readonly type: 'drain'; readonly node: string; readonly onlyPreviews?: boolean }
+  | { readonly type: 'drain'; readonly node: string; readonly uid?: string; readonly onlyPreviews?: boolean }
 ) & {
   /** First sets the reclaim policy of the volumes that would or may be deleted to `Retain`. */
   readonly retainVolumes?: boolean;

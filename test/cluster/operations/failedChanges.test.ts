@@ -254,6 +254,8 @@ const unexpected = (): Promise<void> => assert.fail('must not change anything');
 before(async () => {
   await cluster.apply(expandableClass);
   await create();
+  const spec = { nodeName: NODE, containers: [{ name: 'main', image: 'app:1' }] };
+  await cluster.create(namespace.name, { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'tool' }, spec });
   const live = await cluster.get<{ metadata: { uid: string } }>('node', NODE);
   uids.set(`Node ${NODE}`, live?.metadata.uid ?? '');
   fake.files = { '/db.yaml': JSON.stringify(manifest('db', { version: 2, replicas: 2 })) };
@@ -340,7 +342,11 @@ test('changes nothing in read-only and protected contexts, after a lost connecti
   proxy.isCut = false;
   // The first request is that of Apply Manifest, which names its objects without UIDs. Jobs are new.
   for (const { method, path, body } of proxy.changes.slice(1).filter(({ path }) => !path.endsWith('/jobs')))
-    assert.ok(body.preconditions?.uid ?? body.metadata?.uid, `${method} ${path}`);
+    assert.ok(
+      ((body as { deleteOptions?: typeof body }).deleteOptions ?? body).preconditions?.uid ??
+        body.metadata?.uid,
+      `${method} ${path}`,
+    );
   const ofNodes = product.changes().filter((label) => label.includes(' Node '));
   assert.deepEqual(ofNodes, [`PATCH Node ${NODE}`, `PATCH Node ${NODE}`], 'Cordon and Uncordon');
   // Change the UID, as if the node had been replaced after its row was shown.

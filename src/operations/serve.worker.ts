@@ -19,6 +19,7 @@ import { isSecondPod } from '../views/rows/rows.ts';
 import type { ViewServices } from '../views/services.ts';
 import { present } from '../views/text/present.ts';
 import { SessionEvictionWatches } from './nodes/evictionWatches.worker.ts';
+import { readUnready } from './nodes/readUnready.worker.ts';
 import type { Operation } from './operation.ts';
 import { makePlan } from './planners.worker.ts';
 import {
@@ -29,7 +30,6 @@ import {
   planRequests,
   type RunRequest,
 } from './protocol.ts';
-import { readUnready } from './nodes/readUnready.worker.ts';
 import { readCounts } from './scale/readCounts.worker.ts';
 import { savedSetChanged } from './volumes/protocol.ts';
 

@@ -23,7 +23,9 @@ export interface PlannedStep extends Pick<Step, 'type' | 'object'> {
 
 export type DescribedEffect = Omit<Effect, 'changes'> & { readonly changes?: readonly FieldChange[] };
 
-/** What wasn't checked for the successors of some pods. `lists` has the resources that weren't read instead. */
+/**
+ * What wasn't checked for the successors of some pods. `lists` has the resources that weren't read instead.
+ */
 export interface Doubt {
   readonly type: 'return' | 'lists' | 'scheduler' | 'rule' | 'limit' | 'rivals';
   readonly names: readonly string[];

@@ -1,14 +1,14 @@
 import * as vscode from 'vscode';
 import { hasCode } from '../../base/errors.ts';
 import { notify } from '../../host/notify.ts';
+import { sentences } from '../../plans/dialog/riskType.ts';
 import { namesText, objectsText } from '../../plans/model/changeText.ts';
 import { nameKey } from '../../plans/model/item.ts';
 import { stepObjects } from '../../plans/model/refs.ts';
 import type { Plan } from '../../plans/plan.ts';
+import { clusterRef } from '../../state/objects/refs.ts';
 import { type ConfirmDeps, confirmPlan, requestPlan } from '../confirm.ui.ts';
 import { planRequests, type UnreadyPod } from '../protocol.ts';
-import { sentences } from '../../plans/dialog/riskType.ts';
-import { clusterRef } from '../../state/objects/refs.ts';
 import { selectedNodes } from './cordon.ui.ts';
 
 export async function drainNode(deps: ConfirmDeps, arg?: unknown): Promise<void> {
@@ -39,7 +39,7 @@ export async function drainNode(deps: ConfirmDeps, arg?: unknown): Promise<void>
   });
   try {
     // A pod can have arrived before the cordon, or tolerate it.
-    const sets = confirmed.drain?.sets.map(({ set }) => set) ?? [];
+    const sets = confirmed.availability.map(({ set }) => set).filter(({ kind }) => kind === 'StatefulSet');
     const [{ plan }, unready] = await Promise.all([
       requestPlan(deps, node, { type: 'drain', node: name, onlyPreviews: true }),
       deps.worker.request(planRequests.readUnready, { target: clusterRef(node), sets }),

@@ -1,6 +1,8 @@
+import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import { memo } from '../../base/memo.ts';
+import type { Json } from '../../kube/api/types.ts';
 import { budgetsOf } from '../../plans/model/budgets.ts';
-import { type PodItem, types } from '../../plans/model/item.ts';
+import { nameKey, type PodItem, type SimulatedObject, types } from '../../plans/model/item.ts';
 import type { Model } from '../../plans/model/model.ts';
 import type { Doubt } from '../../plans/plan.ts';
 import { runCheck } from '../../plans/preflight/runCheck.worker.ts';
@@ -13,7 +15,7 @@ import {
   Neighbors,
   requestsOf,
 } from '../../plans/simulation/neighbors.ts';
-import { MAX_READ_NODES, nodesFor } from '../../plans/simulation/scheduler.ts';
+import { nodesFor } from '../../plans/simulation/scheduler.ts';
 import type { EvictPodStep } from '../../plans/steps/evictPod.worker.ts';
 import { sharedHostPort } from '../../state/needs/hostPorts.ts';
 import type { Node } from '../../state/objects/objects.ts';
@@ -41,9 +43,12 @@ export async function findDoubt(
   steps: readonly EvictPodStep[],
   expected: Model,
 ): Promise<Doubt | undefined> {
+  const newPods = new Map(expected.newPods.map((pod) => [nameKey(pod), pod]));
   const moves = steps.flatMap((step, position): Move | [] => {
     const old = start.find(step.object) as PodItem;
-    const pod = successorIn(start, old);
+    // Admission can add requests and rules.
+    const admitted = newPods.get(nameKey(old));
+    const pod = admitted ?? successorIn(start, old);
     const budgets = budgetsOf(start, old).map(({ uid }) => uid);
     return pod ? { step, position, pod, budgets, nodes: new Set(nodesFor(start, pod)) } : [];
   });
@@ -65,17 +70,17 @@ export async function findDoubt(
       awaited,
       ({ pod }) => (pod.spec.schedulerName ?? 'default-scheduler') !== 'default-scheduler',
     ) ??
-    among('rule', awaited, ({ pod }) => hasUnknownRule(pod));
+    among('rule', awaited, (move) => hasUnknownRule(move.pod) || sharesDisk(start, move, moves));
   if (doubt) return doubt;
   for (let unsure = awaited; ;) {
     unsure = unsure.filter((move) => !hasCertainNode(start, move, moves));
     const names = new Set(unsure.flatMap(({ nodes }) => [...nodes].map(({ meta }) => meta.name)));
     const { podsByNode } = snapshot;
     const others = [...names].filter((name) => !podsByNode.get(name));
-    const count = Math.min(podsByNode.size, MAX_READ_NODES - podsByNode.size);
-    const next = others.filter((name) => !podsByNode.has(name)).slice(0, count);
-    if (next.length === 0) return among(others.length > 0 ? 'limit' : 'rivals', unsure, Boolean);
+    const { size } = podsByNode;
+    const next = others.filter((name) => !podsByNode.has(name)).slice(0, size);
     await inParallel(next, (name) => runCheck(snapshot, { type: 'podsOfNode', name }, steps));
+    if (podsByNode.size === size) return among(others.length > 0 ? 'limit' : 'rivals', unsure, Boolean);
   }
 }
 
@@ -90,6 +95,17 @@ function isAwaited(move: Move, moves: readonly Move[]): boolean {
 
 function waitsFor(later: Move, { step, position }: Move): boolean {
   return later.position > position && later.step.minimums.some(({ set }) => set.uid === step.set?.uid);
+}
+
+/** A disk attaches to the next node only when all of its pods have left this one. */
+function sharesDisk(start: Model, move: Move, moves: readonly Move[]): boolean {
+  const isDisk = ({ raw }: SimulatedObject): boolean =>
+    (raw as Json<V1PersistentVolumeClaim>).spec?.accessModes?.every((mode) => !mode.endsWith('Many')) ===
+    true;
+  const disks = start.claimsOf(move.pod).filter(isDisk);
+  return moves.some(
+    (other) => other !== move && start.claimsOf(other.pod).some((claim) => disks.includes(claim)),
+  );
 }
 
 function isExpected({ stranded }: Model, { step }: Move): boolean {

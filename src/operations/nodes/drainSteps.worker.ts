@@ -1,18 +1,18 @@
 import { memo } from '../../base/memo.ts';
-import type { StepObject } from '../../plans/model/refs.ts';
-import type { Minimum } from '../../plans/steps/stepHandler.ts';
 import { compareNames } from '../../domain/names.ts';
 import { detectRole } from '../../domain/podLabels.ts';
 import { budgetsOf } from '../../plans/model/budgets.ts';
 import type { Obstacle } from '../../plans/model/checks.ts';
 import { controllerOf, type PodItem, type SetItem, stepObject } from '../../plans/model/item.ts';
 import type { Model } from '../../plans/model/model.ts';
-import { controllingSet } from '../../plans/model/sets.ts';
+import type { StepObject } from '../../plans/model/refs.ts';
+import { controllingSet, isAvailable, lastingClaims } from '../../plans/model/sets.ts';
 import { votingPeers } from '../../plans/risks/availabilityRisks.ts';
 import { readyPods } from '../../plans/simulation/availability.ts';
 import type { Candidate } from '../../plans/simulation/neighbors.ts';
 import { findNode } from '../../plans/simulation/scheduler.ts';
 import { type EvictPodStep, successorOf } from '../../plans/steps/evictPod.worker.ts';
+import type { Minimum } from '../../plans/steps/stepHandler.ts';
 
 // In which order a drain evicts pods, and what each eviction waits for. `start` is the cluster before it.
 
@@ -27,7 +27,9 @@ function statefulSetOf({ state }: Model, pod: PodItem): SetItem | undefined {
 /** Returns the pod that will replace one on the node, if any. */
 export function successorIn(start: Model, pod: PodItem): Candidate | undefined {
   const set = statefulSetOf(start, pod);
-  return set ? { ...pod, spec: set.raw.spec?.template?.spec ?? {} } : successorOf(start, pod);
+  return set
+    ? { ...pod, claims: lastingClaims(pod), spec: set.raw.spec?.template?.spec ?? {} }
+    : successorOf(start, pod);
 }
 
 /** Returns why no node would take the successor of a pod. */
@@ -49,7 +51,9 @@ export function evictionSteps(
   pods: readonly PodItem[],
   rejectionOf: (pod: PodItem) => string | undefined,
 ): readonly EvictPodStep[] {
-  const ranks = new Map(pods.map((pod) => [pod, rankOf(start, pod)]));
+  const ranked = pods.map((pod) => [pod, rankOf(start, pod)] as const);
+  // The groups run at the same time, but are simulated in this order.
+  const ranks = new Map(ranked.sort(([, a], [, b]) => a - b));
   return [...groupPods(start, ranks)].flatMap(([group, members]) => {
     // With OrderedReady, a successor waits for all lower ordinals, so the highest one goes first.
     const sorted = members.toSorted(
@@ -74,8 +78,8 @@ export function evictionSteps(
 }
 
 /**
- * Each quorum or other StatefulSet has a group. It also takes the pods that share its budget, which would race
- * for that. So does a pod that can't return, because it never gives the budget back.
+ * Each quorum or other StatefulSet has a group. It also takes the pods that share its budget, which would
+ * race for that. So does a pod that can't return, because it never gives the budget back.
  */
 function groupPods(
   start: Model,
@@ -111,8 +115,9 @@ function rankOf(start: Model, pod: PodItem): number {
 }
 
 /**
- * Gives each eviction the numbers of ready pods that the `expected` future has right after it. A pod that isn't
- * ready or that stays may be evicted after all. It then gets its set's lowest number, or needs all other pods.
+ * Gives each eviction the numbers of ready pods that the `expected` future has right after it. A pod that
+ * isn't ready or that stays may be evicted after all. It then gets its set's lowest number, or needs all
+ * other pods.
  */
 export function withMinimums(steps: readonly EvictPodStep[], expected: Model): readonly EvictPodStep[] {
   const counts = new Map<string | undefined, ReadonlyMap<string, number>>();
@@ -127,7 +132,7 @@ export function withMinimums(steps: readonly EvictPodStep[], expected: Model): r
         (expected.original({ uid: set.uid ?? '' }) as SetItem | undefined)?.raw.spec?.replicas ?? 1;
       const otherwise = isHeld
         ? replicas - Number(set.uid === step.set?.uid)
-        : readyPods(expected, (pod) => isMember(pod, set)).now;
+        : Math.max(readyPods(expected, (pod) => isMember(pod, set)).now, readyInTheEnd(expected, set) - 1);
       const lowest = planned.length > 0 ? Math.min(...planned) : otherwise;
       return { set, ready: countsOf(set).get(uid) ?? lowest };
     });
@@ -139,6 +144,11 @@ export function withMinimums(steps: readonly EvictPodStep[], expected: Model): r
 
 function isMember(pod: PodItem, set: StepObject | undefined): boolean {
   return set !== undefined && controllerOf(pod)?.uid === set.uid;
+}
+
+function readyInTheEnd(model: Model, set: StepObject): number {
+  return model.pods.filter((pod) => isMember(pod, set) && isAvailable(pod) && !model.hasFailed(pod.node))
+    .length;
 }
 
 /** Returns how many pods of a set are ready after each pod that stops serving, by that pod's UID. */

@@ -2,20 +2,21 @@ import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
 import type { DrainBlocker } from '../../plans/dialog/drainRiskTypes.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
-import { blockingBudgets, isCovered, syncFailure } from '../../plans/model/budgets.ts';
 import type { Draft } from '../../plans/draft.worker.ts';
+import { blockingBudgets, isCovered, syncFailure } from '../../plans/model/budgets.ts';
 import type { Obstacle } from '../../plans/model/checks.ts';
-import type { ObjectRef } from '../../plans/model/refs.ts';
 import {
   controllerOf,
   hasCustomGroup,
   isOwnedBy,
+  nameKey,
   type PodItem,
   refOf,
   type SetItem,
   types,
 } from '../../plans/model/item.ts';
 import type { Model } from '../../plans/model/model.ts';
+import type { ObjectRef } from '../../plans/model/refs.ts';
 import { isAvailable } from '../../plans/model/sets.ts';
 import type { Drain } from '../../plans/plan.ts';
 import { readyPods } from '../../plans/simulation/availability.ts';
@@ -38,7 +39,9 @@ function remainingPods({ steps, model }: Future): readonly RemainingPod[] {
   });
 }
 
-/** `steps` have their minimums. `waitingAlready` are the pods that an earlier drain has left without a node. */
+/**
+ * `steps` have their minimums. `waitingAlready` are the pods that an earlier drain has left without a node.
+ */
 export function summarizeDrain(
   expected: Future,
   steps: readonly EvictPodStep[],
@@ -54,9 +57,12 @@ export function summarizeDrain(
     })),
   );
   const blocked = [...members, ...strandedPods(model)].filter(({ awaitsUncordon }) => awaitsUncordon);
-  const lastEviction = model.timeline.findLastIndex(({ change }) => change < 0);
+  const evicted = new Set(steps.map(({ object }) => nameKey(object)));
+  const lastEviction = model.timeline.findLastIndex(
+    ({ pod, change }) => change < 0 && evicted.has(nameKey(pod)),
+  );
   const starting = model.timeline.filter(
-    ({ pod, change }, at) => change > 0 && at < lastEviction && model.original(pod),
+    ({ pod, change }, at) => change > 0 && at < lastEviction && !evicted.has(nameKey(pod)),
   );
   return {
     held: held.map(({ pod }) => refOf(pod)),
@@ -170,6 +176,7 @@ function findBlocker(model: Model, { step, pod }: RemainingPod): DrainBlocker {
     owners.some(({ apiVersion = '' }) => hasCustomGroup({ apiVersion })),
   );
   const mayGetNode = tied.length > 0 && !tied.some(isLocal);
-  const unless = mayGetNode ? 'node' : awaited.length === 0 && hasOperator ? 'operator' : undefined;
+  const mayRelax = awaited.length === 0 && hasOperator ? 'operator' : undefined;
+  const unless = mayGetNode ? 'node' : mayRelax;
   return { type: 'budget', budget: budget.name, awaited, isDeadlock: tied.length > 0, unless };
 }

@@ -157,7 +157,8 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
 
   /** A cause needs events and volumes, which are otherwise read only for the rows on the screen. */
   #investigate(wait: EvictionWait, member: OrdinalRow | undefined): void {
-    if (member === this.#awaitedMembers.get(wait)) return;
+    const idOf = (row?: OrdinalRow): string => `${row?.key} ${row?.pod?.ref.uid} ${row?.state}`;
+    if (idOf(member) === idOf(this.#awaitedMembers.get(wait))) return;
     if (member) this.#awaitedMembers.set(wait, member);
     else this.#awaitedMembers.delete(wait);
     const session = this.#session;

@@ -12,6 +12,9 @@ import { podState } from '../../state/members/podState.ts';
 import { trimPod } from '../../state/objects/trim.ts';
 import type { UnreadyPod } from '../protocol.ts';
 
+/** The API server accepts two billion replicas. */
+const MAX_MISSING = 100;
+
 /** Returns the members that aren't ready, and what their own status says about that. */
 export async function readUnready(
   client: Api,
@@ -26,7 +29,7 @@ export async function readUnready(
     const byName = new Map(pods.map((pod) => [pod.name, pod]));
     const { replicas = 1, ordinals: { start = 0 } = {} } = set.spec ?? {};
     const names = Array.from(
-      { length: Math.min(replicas, pods.length + 1) },
+      { length: Math.min(replicas, pods.length + MAX_MISSING) },
       (_, offset) => `${ref.name}-${start + offset}`,
     );
     unready[at] = names

@@ -70,7 +70,9 @@ function standingOf(model: Model, budget: Budget): Standing {
     .filter((pod) => isCovered(pod, budget));
   const change =
     healthy +
-    replaced.filter((pod) => model.wasServing(pod) && !model.stranded.has(pod.uid)).length -
+    replaced.filter(
+      (pod) => (model.wasServing(pod) || model.retried.has(pod)) && !model.stranded.has(pod.uid),
+    ).length -
     initialPods.filter(isAvailable).length;
   const { currentHealthy = 0, desiredHealthy = 0, disruptionsAllowed = 0 } = status;
   const allowed = disruptionsAllowed || Math.min(0, currentHealthy - desiredHealthy);

@@ -200,17 +200,12 @@ export function createItem(itemType: Type, raw: RawObject): SimulatedObject {
 function podItem(item: SimulatedObject, { metadata, spec = {}, status = {} }: Json<V1Pod>): PodItem {
   const { nodeName, terminationGracePeriodSeconds: seconds } = spec;
   const ready = status.conditions?.find(({ type }) => type === 'Ready') ?? {};
-  // The scheduler's binding leaves no managed field.
-  const isPinned = metadata?.managedFields?.some(
-    ({ fieldsV1 }) =>
-      (fieldsV1 as Record<string, Record<string, unknown>> | undefined)?.['f:spec']?.['f:nodeName'],
-  );
   const hasRestarted = status.containerStatuses?.some(({ restartCount }) => restartCount);
   return {
     ...item,
     spec,
     node: targetNode(spec),
-    ...(isPinned && { isPinned }),
+    ...pinOf(metadata),
     // The temporary pod of Browse Files holds no claim: it ends when the claim is needed or deleted.
     claims: isHelperName(item.name) ? [] : claimsOfPod(item.name, spec),
     ephemeralClaims: ephemeralClaimsOfPod(item.name, spec),
@@ -225,6 +220,14 @@ function podItem(item: SimulatedObject, { metadata, spec = {}, status = {} }: Js
     failures: ready.status === 'True' ? [] : findFailures({ metadata, spec, status }),
     unsettled: ready.status !== 'True' || hasRestarted ? { metadata, spec, status } : undefined,
   };
+}
+
+/** The scheduler's binding leaves no managed field. */
+function pinOf({ managedFields = [] }: Json<V1Pod>['metadata'] = {}): Pick<PodItem, 'isPinned'> {
+  type Fields = Partial<Record<string, Record<string, unknown>>> | undefined;
+  return managedFields.some(({ fieldsV1 }) => (fieldsV1 as Fields)?.['f:spec']?.['f:nodeName'])
+    ? { isPinned: true }
+    : {};
 }
 
 function findStart({

@@ -102,7 +102,9 @@ export class Model {
   readonly cordoned = new Set<string>();
   /** A node that the scheduler may choose for each new pod. */
   readonly assumedNodes = new Map<PodItem, string>();
-  /** By a deleted pod's UID: why its successor gets no node, if its controller isn't simulated. */
+  /** Successors whose controller isn't simulated, until they have a node. Each has its predecessor's UID. */
+  readonly unplaced = new Set<PodItem>();
+  /** By that UID: why such a successor gets no node. */
   readonly stranded = new Map<string, Obstacle>();
   /** The new pods that can't start. */
   readonly obstacles = new Map<PodItem, Obstacle>();

@@ -1,6 +1,6 @@
 import { claimBase, parseOrdinal } from '../../domain/names.ts';
-import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { LIMITS } from '../../state/causes/limits.ts';
+import { claimTemplateNames } from '../../state/needs/claims.ts';
 import {
   type AnySet,
   controllerOf,
@@ -41,6 +41,11 @@ export function resolvePercentage(value: number | string, total: number, round =
 /** Returns whether a controller counts a pod as available. */
 export function isAvailable(pod: PodItem | undefined): boolean {
   return pod !== undefined && pod.isReady && !pod.isTerminating;
+}
+
+/** Returns the claims that a pod's successor uses, too. */
+export function lastingClaims({ claims, ephemeralClaims }: PodItem): readonly string[] {
+  return claims.filter((claim) => !ephemeralClaims.includes(claim));
 }
 
 /** Returns the set that controls a pod. `items` are by UID. */

@@ -18,6 +18,9 @@ import type { Snapshot } from './snapshot.worker.ts';
 
 type CheckOf<T extends PreflightCheck['type']> = PreflightCheck & { readonly type: T };
 
+/** The most nodes whose pods a plan reads. */
+const MAX_READ_NODES = 20;
+
 const UNCHECKED: PreflightResult = { isUnchecked: true };
 
 /**
@@ -40,7 +43,7 @@ export async function runCheck(
       case 'reference':
         return await checkReference(snapshot, check, steps.filter(changesObject));
       case 'podsOfNode':
-        await snapshot.podsOn(check.name);
+        if (snapshot.podsByNode.size < MAX_READ_NODES) await snapshot.podsOn(check.name);
         return {};
       case 'namespace':
         await snapshot.loadNamespace(check.name);

@@ -43,22 +43,14 @@ export function* readiness({ availability, rollouts, model, steps }: Forecast): 
     const { now = 0, fewest: ready = 0 } = availability.find((entry) => entry.set.uid === set.uid) ?? {};
     if (ready >= now) continue;
     const members = model.original(set)?.raw.spec?.replicas ?? 0;
-    // If the members of a quorum take turns, the timeline has their order. Otherwise, all may be down at once.
-    const isUp = (other: SetItem): boolean => {
-      const counted = takesTurns ? [other.uid, set.uid] : [other.uid];
-      const { fewest } = readyPods(model, (pod) => counted.includes(controllerOf(pod)?.uid ?? ''));
-      return fewest > (takesTurns ? ready : 0);
-    };
-    const peers = votingPeers(model, set)
-      .filter(isUp)
-      .map(({ name }) => name);
     if (ready === 0) {
       const isTemporary = pods.some(({ isReady }) => isReady);
-      if (takesTurns && isTemporary && peers.length > 0 && isArbiter(set)) continue;
+      if (takesTurns && isTemporary && isSpareArbiter(model, set)) continue;
       const { kind, name, namespace } = set;
       const isQuorum = members > 1 && votingSystemOf(set) !== undefined;
       yield { code: 'no-ready-pod', kind, set: name, namespace, isTemporary, isQuorum };
     } else if (ready * 2 <= members && votingSystemOf(set) !== undefined) {
+      const peers = readyPeers(model, set, takesTurns ? ready : undefined).map(({ name }) => name);
       const code = peers.length > 0 && ready * 2 === members ? 'half-ready' : 'majority';
       yield { code, set: set.name, namespace: set.namespace, ready, members, peers };
     }
@@ -69,9 +61,24 @@ function votingSystemOf({ raw }: SetItem): string | undefined {
   return votingSystem(raw.spec?.template?.spec?.containers);
 }
 
-/** No client needs a single voter without a volume. */
-function isArbiter({ raw: { spec } }: SetItem): boolean {
-  return spec?.replicas === 1 && !spec.volumeClaimTemplates?.length;
+/**
+ * Returns the voting peers that keep a ready pod. If the members take turns, that must only hold while the
+ * set has its `fewest` pods.
+ */
+function readyPeers(model: Model, set: SetItem, fewest: number | undefined): readonly SetItem[] {
+  return votingPeers(model, set).filter((other) => {
+    const counted = fewest === undefined ? [other.uid] : [other.uid, set.uid];
+    return readyPods(model, (pod) => counted.includes(controllerOf(pod)?.uid ?? '')).fewest > (fewest ?? 0);
+  });
+}
+
+/** No client needs a single voter without a volume, while the others have the majority. */
+function isSpareArbiter(model: Model, set: SetItem): boolean {
+  if (set.raw.spec?.replicas !== 1 || set.raw.spec.volumeClaimTemplates?.length) return false;
+  const sets = [set, ...votingPeers(model, set)];
+  const members = sets.reduce((sum, { raw }) => sum + (raw.spec?.replicas ?? 1), 0);
+  const { fewest } = readyPods(model, (pod) => sets.some(({ uid }) => uid === controllerOf(pod)?.uid));
+  return fewest * 2 > members;
 }
 
 /** Returns the other sets that may vote with this one, such as an arbiter. */

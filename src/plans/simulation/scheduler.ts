@@ -4,16 +4,13 @@ import { isUsableNode, usableNodes, usableNodesText } from '../../state/needs/us
 import type { Node } from '../../state/objects/objects.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import type { Obstacle } from '../model/checks.ts';
-import { type Model, volumeOf } from '../model/model.ts';
 import type { SetItem } from '../model/item.ts';
+import { type Model, volumeOf } from '../model/model.ts';
 import { type Candidate, type Conflict, Neighbors } from './neighbors.ts';
 
-/** The most nodes whose pods a plan reads. */
-export const MAX_READ_NODES = 20;
-
 /**
- * Returns the name of a node for a pod, why there is none, or undefined if that is unknown. Unless the plan has
- * read the pods of a node, the only other pods that count are those of its `set`.
+ * Returns the name of a node for a pod, why there is none, or undefined if that is unknown. Unless the plan
+ * has read the pods of a node, the only other pods that count are those of its `set`.
  * @param preferred the node of its predecessor, where it is in no other pod's way
  */
 export function findNode(
@@ -45,6 +42,24 @@ export function findNode(
   const { code, values } = lookUpCause(usable.obstacle);
   const awaitsUncordon = code === 'node-cordoned' && model.cordoned.has(values['node'] ?? '');
   return { reason: usable.obstacle, lacksNode: true, ...(awaitsUncordon && { awaitsUncordon }) };
+}
+
+/**
+ * Finds nodes for the successors in `unplaced`. One that a rule keeps out is tried again as other pods move.
+ */
+export function placeSuccessors(model: Model): void {
+  for (const pod of model.unplaced) {
+    const result = findNode(model, pod, undefined);
+    if (typeof result === 'object') {
+      model.stranded.set(pod.uid, result);
+      if (result.lacksRoom || nodesFor(model, pod).length === 0) model.unplaced.delete(pod);
+      continue;
+    }
+    model.unplaced.delete(pod);
+    model.stranded.delete(pod.uid);
+    if (result !== undefined) model.assumedNodes.set(pod, result);
+    model.version++;
+  }
 }
 
 /** Returns the nodes that reach a pod's volumes, that it selects, and whose taints it tolerates. */
@@ -79,8 +94,7 @@ function amongNeighbors(
     else if (!model.cordoned.has(name) || unread.length === 0) return name;
   }
   // Each round doubles the number of nodes.
-  const count = Math.min(podsByNode.size, MAX_READ_NODES - podsByNode.size);
-  for (const name of unread.filter((one) => !podsByNode.has(one)).slice(0, count))
+  for (const name of unread.filter((one) => !podsByNode.has(one)).slice(0, podsByNode.size))
     model.ask({ type: 'podsOfNode', name });
   const conflict = conflicts.find(({ code }) => code === 'insufficient-resources') ?? conflicts[0];
   if (!conflict || unread.length > 0) return undefined;

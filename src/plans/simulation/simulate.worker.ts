@@ -13,6 +13,7 @@ import { effectsIn } from './effectsInFuture.ts';
 import type { Future, Outcome, Standstill } from './future.ts';
 import { preparePod } from './podStart.ts';
 import { Rollout } from './rollout.ts';
+import { placeSuccessors } from './scheduler.ts';
 import { syncStatefulSet } from './statefulSetController.ts';
 
 /**
@@ -110,7 +111,12 @@ class ControllerSimulation implements Simulation {
   /** Time passes only when the controllers are idle. Old pods end before new ones are ready. */
   #settle(): void {
     const { model } = this;
-    const phases = [() => this.#sync(), () => model.finishDeletions(), () => model.startPods()];
+    const phases = [
+      () => this.#sync(),
+      () => model.finishDeletions(),
+      () => model.startPods(),
+      () => placeSuccessors(model),
+    ];
     const changes = (phase: () => void): boolean => {
       const { version } = model;
       phase();

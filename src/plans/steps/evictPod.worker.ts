@@ -14,8 +14,8 @@ import { conflictError } from '../model/errors.ts';
 import { type AnySet, controllerOf, type PodItem } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
-import { isAvailable, isStarting } from '../model/sets.ts';
-import { findNode } from '../simulation/scheduler.ts';
+import { isAvailable, isStarting, lastingClaims } from '../model/sets.ts';
+import { placeSuccessors } from '../simulation/scheduler.ts';
 import { listReadyPods, permissionOn, readSame } from './helpers/requests.worker.ts';
 import type { BaseStep, EvictionWait, Minimum, Simulation, StepHandler, StepRunner } from './stepHandler.ts';
 
@@ -182,12 +182,13 @@ function simulate(step: EvictPodStep, simulation: Simulation): void {
   }
   const successor = set ? undefined : successorOf(model, pod);
   model.deletePod(pod);
-  const node = successor && findNode(model, successor, undefined);
-  if (successor && typeof node === 'string') model.assumedNodes.set(successor, node);
-  if (typeof node === 'object') model.stranded.set(pod.uid, node);
+  if (successor) model.unplaced.add(successor);
+  placeSuccessors(model);
 }
 
-/** Lets the starting pods that an eviction may wait for get ready. Those on its node start again elsewhere. */
+/**
+ * Lets the starting pods that an eviction may wait for get ready. Those on its node start again elsewhere.
+ */
 function countOnStartingPods(model: Model, { minimums, node }: EvictPodStep, pod: PodItem): void {
   const members = minimums
     .flatMap(({ set }) => model.activate(set) ?? [])
@@ -206,7 +207,12 @@ function countOnStartingPods(model: Model, { minimums, node }: EvictPodStep, pod
 export function successorOf(model: Model, { uid, node = '' }: PodItem): PodItem | undefined {
   const pod = model.state.podsByNode.get(node)?.find((one) => one.uid === uid);
   if (!pod || !controllerOf(pod) || pod.hasEnded || pod.isTerminating) return undefined;
-  return { ...pod, node: undefined, spec: pod.isPinned ? pod.spec : { ...pod.spec, nodeName: undefined } };
+  return {
+    ...pod,
+    node: undefined,
+    claims: lastingClaims(pod),
+    spec: pod.isPinned ? pod.spec : { ...pod.spec, nodeName: undefined },
+  };
 }
 
 /**

@@ -119,9 +119,21 @@ export async function interrupt(
     await new Promise((resolve) => setTimeout(resolve, 3_000));
     await proxy.network.listen();
   } else {
-    const findPod = async () => (await pods()).map(({ metadata }) => metadata?.name ?? '').find(isHelperName);
-    const pod = await eventually('a temporary pod', findPod, 60_000);
-    await cluster.must(['delete', 'pod', pod, '-n', namespace, '--grace-period=1', '--ignore-not-found']);
+    // That of the previous claim may still be there, too.
+    const findPods = async () => {
+      const names = (await pods()).map(({ metadata }) => metadata?.name ?? '').filter(isHelperName);
+      return names.length > 0 && names;
+    };
+    const names = await eventually('a temporary pod', findPods, 60_000);
+    await cluster.must([
+      'delete',
+      'pod',
+      ...names,
+      '-n',
+      namespace,
+      '--grace-period=1',
+      '--ignore-not-found',
+    ]);
   }
   isHit = true;
   proxy.network.rate = Infinity;

@@ -9,7 +9,7 @@ import { systemFacts } from '../../../systems/images.ts';
 import { affects } from '../../model/diff.ts';
 import { type PodItem, type SetItem, type SimulatedObject, types } from '../../model/item.ts';
 import type { Model } from '../../model/model.ts';
-import { claimTemplatesOf, hasBeenReady, offsetIn, revisionOf } from '../../model/sets.ts';
+import { claimTemplatesOf, hasBeenReady, lastingClaims, offsetIn, revisionOf } from '../../model/sets.ts';
 import type { Revision } from '../../simulation/revisions.ts';
 import type { Rollout } from '../../simulation/rollout.ts';
 import { ordinalsOf } from '../../simulation/statefulSetController.ts';
@@ -84,10 +84,6 @@ function memberAt(set: SetItem, ordinal: number): Member {
   const volumes = volumesOfOrdinal(set.name, ordinal, claimTemplatesOf(set), podSpecOf(set));
   const claims = volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
   return { pod: `${set.name}-${ordinal}`, claims };
-}
-
-function lastingClaims({ claims, ephemeralClaims }: PodItem): readonly string[] {
-  return claims.filter((claim) => !ephemeralClaims.includes(claim));
 }
 
 /** Returns false for a pod that a running rollout replaces with or without this change. */

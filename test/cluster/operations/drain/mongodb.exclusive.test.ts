@@ -90,7 +90,9 @@ class FakeKubelet {
   }
 }
 
-/** Cancels the first drain after one eviction. Each node follows at once, while successors are still starting. */
+/**
+ * Cancels the first drain after one eviction. Each node follows at once, while successors are still starting.
+ */
 async function drainAll(pool: Pool): Promise<void> {
   const first = { type: 'drain', node: pool.nodes[0] ?? '' } as const;
   const source = new CancellationTokenSource();

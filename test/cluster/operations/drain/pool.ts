@@ -197,7 +197,9 @@ export class Pool implements AsyncDisposable {
     await this.#cluster.patch('pod', name, this.namespace, { metadata: { labels } });
   }
 
-  /** Makes a ready pod fail. A simulated pod gets a new start time then, and would look like a starting one. */
+  /**
+   * Makes a ready pod fail. A simulated pod gets a new start time then, and would look like a starting one.
+   */
   async breakPod(name: string): Promise<void> {
     await this.setReady(name, false);
     await this.until(`${name} fails`, () => !isReady(this.view.named('Pod', name) as Live));

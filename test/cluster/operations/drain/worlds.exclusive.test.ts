@@ -89,10 +89,12 @@ function randomWorld(random: Random, isPlain: boolean) {
   const setNames = pick(random, [['a'], ['a', 'b']]);
   const otherNames = isPlain ? [] : pick(random, [[], ['web'], ['web', 'job'], ['web', 'api']]);
   const needsOf = (name: string) => randomNeeds(random, name, [...setNames, ...otherNames]);
-  const sets: (SetOptions & ReturnType<typeof randomSet>)[] = setNames.map((name) => ({
-    ...randomSet(random, name),
-    ...(!isPlain && needsOf(name)),
-  }));
+  const sets: (Pick<SetOptions, 'container' | 'rules'> & ReturnType<typeof randomSet>)[] = setNames.map(
+    (name) => ({
+      ...randomSet(random, name),
+      ...(!isPlain && needsOf(name)),
+    }),
+  );
   const [first] = sets;
   if (first && random() < 0.2) {
     const container = { ...first.container, image: 'mongo:8.0', args: ['--replSet=rs'] };
@@ -205,7 +207,9 @@ async function untilSuccessors(pool: Pool, { steps, effects }: Plan): Promise<vo
   }
 }
 
-/** Returns how many of the members that were named as waiting have a node, after the scheduler has seen all. */
+/**
+ * Returns how many of the members that were named as waiting have a node, after the scheduler has seen all.
+ */
 async function countPlaced(pool: Pool, names: readonly string[]): Promise<number> {
   const isSeen = ({ spec, status }: Live) => spec?.nodeName ?? status?.conditions?.length;
   await pool.until('the scheduler', () => pool.view.all('Pod').every(isSeen));

@@ -6,7 +6,17 @@ import { dialogText, dialogTitle, isDangerous } from '../../../../src/plans/dial
 import type { Plan } from '../../../../src/plans/plan.ts';
 import type { EvictPodStep } from '../../../../src/plans/steps/evictPod.worker.ts';
 import { fakeWatches } from '../../../support/fakeWatches.ts';
-import { apiError, apiWithSet, crashing, db, FakeApi, ownedBy, readiness } from '../../plans/fakeApi.ts';
+import {
+  addClaim,
+  terminating,
+  apiError,
+  apiWithSet,
+  crashing,
+  db,
+  FakeApi,
+  ownedBy,
+  readiness,
+} from '../../plans/fakeApi.ts';
 
 const drain = { type: 'drain', node: 'n1' } as const;
 const HOST = 'kubernetes.io/hostname';
@@ -281,6 +291,16 @@ test('a member and its arbiter go one at a time, and that is no alarm', async ()
   const untilPeersAreReady = () => (++turns < 5 ? Promise.resolve() : Promise.reject(apiError(403)));
   await api.run(plan, { watches: { ...fakeWatches, untilPeersAreReady } });
   assert.deepEqual(api.writes, ['PATCH n1', 'DELETE db-0']);
+
+  api.put('Pod', 'db-1', crashing);
+  api.put(
+    'Pod',
+    'db-0',
+    api.get('Pod', 'db-1') ?? {},
+    { metadata: { name: 'db-0', uid: 'db-0' } },
+    readiness(true),
+  );
+  assert.match(textOf(await api.plan(drain)), /No pod of arbiter will be ready/);
 });
 
 test("the verdict doesn't part a cause from its remedy", async () => {
@@ -301,4 +321,35 @@ test('a plan for pods in 60 namespaces lists only the pods of each', async () =>
   api.onRequest = ({ path }) => void (/\/namespaces\/[^/]+\/\w+$/.test(path) && lists.push(path));
   await api.plan({ ...drain, onlyPreviews: true });
   assert.deepEqual([lists.length, lists.filter((path) => !path.endsWith('/pods'))], [60, []]);
+});
+
+test("a Deployment's budget counts on the successor of a pod that is starting on the node", async () => {
+  const api = deployment({});
+  const creationTimestamp = new Date(api.clock.date()).toISOString();
+  api.put('Pod', 'web-2', { metadata: { creationTimestamp } }, readiness(false));
+  addBudget(api, 'web', { currentHealthy: 1, desiredHealthy: 1 });
+  assert.match(textOf(await api.plan(drain)), /The drain will finish/);
+});
+
+test('a pod follows the partner of its affinity to another node', async () => {
+  const api = deployment(rule('podAffinity', 'cache'));
+  addPod(api, 'cache-1', 'n1');
+  assert.deepEqual((await api.plan(drain)).drain?.waiting, []);
+});
+
+test("an ephemeral volume doesn't tie a successor, and a shared disk makes the verdict uncertain", async () => {
+  const scratch = deployment({ volumes: [{ name: 'tmp', ephemeral: {} }] });
+  addClaim(scratch, 'web-1-tmp', ownedBy('Pod', 'web-1'));
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: HOST, operator: 'In', values: ['n1'] }] }];
+  scratch.put('Volume', 'pv-web-1-tmp', { spec: { nodeAffinity: { required: { nodeSelectorTerms } } } });
+  assert.deepEqual((await scratch.plan(drain)).drain?.waiting, []);
+
+  const shared = deployment({ volumes: [{ name: 'files', persistentVolumeClaim: { claimName: 'files' } }] });
+  addClaim(shared, 'files', { spec: { accessModes: ['ReadWriteOnce'] } });
+  addBudget(shared, 'web', allowsOne);
+  assert.match(textOf(await shared.plan(drain)), /The drain should finish/);
+});
+
+test('names a member that an earlier drain has evicted', async () => {
+  assert.match(textOf(await threeMembers(terminating).plan(drain)), /after the start of db-2/);
 });

@@ -84,6 +84,44 @@ const portCheck = yaml`
     port: ${client.name}
 `;
 
+/**
+ * Returns the readiness check of a member. It sends `{ hello: 1, $db: "admin" }` as an OP_MSG
+ * (mongodb.com/docs/manual/reference/mongodb-wire-protocol). In the reply, a name ends with the byte 0, and
+ * true is the byte 1.
+ *
+ * A member that is neither primary nor secondary asks its peers, because its own reply can't decide:
+ * - It is the same before the initiation, after `rs.remove()`, and on an empty volume that awaits its sync.
+ * - Pods start in order, so a first pod with an unfinished sync would wait forever for the second.
+ *   `podManagementPolicy: Parallel` would avoid that, but can't be applied to an existing StatefulSet.
+ */
+function memberCheck({ name, namespace, domain }: Destination): Fragment {
+  return yaml`
+    # A member isn't ready while it syncs or recovers, so rollouts and drains
+    # wait for it. If no primary or secondary lists it as a member, it is ready
+    # anyway, so that the next pod can start.
+    # The script sends the command "hello" itself, because mongosh is expensive.
+    exec:
+      command:
+        - bash
+        - -c
+        - |
+          header='\\x34\\0\\0\\0\\0\\0\\0\\0\\0\\0\\0\\0\\xdd\\x07\\0\\0\\0\\0\\0\\0\\0'
+          hello='\\x1f\\0\\0\\0\\x10hello\\0\\x01\\0\\0\\0\\x02$db\\0\\x06\\0\\0\\0admin\\0\\0'
+          send() { printf "$header$hello" >&0; dd bs=64k count=1 status=none; }
+          serves() {
+            reply=$(send <>"/dev/tcp/$1/${client.port}" | tr '\\0\\1' =1)
+            [[ $reply =~ (isWritablePrimary|secondary)=1 ]]
+          }
+          if serves 127.0.0.1; then exit 0; elif [[ -z $reply ]]; then exit 1; fi
+          for peer in ${name}-{0,1,2}.${name}.${namespace}.svc.${domain}.; do
+            if serves "$peer" 2>/dev/null && [[ $reply == *"=$HOSTNAME."* ]]; then
+              echo "This member is syncing or recovering. See rs.status()."
+              exit 1
+            fi
+          done
+  `;
+}
+
 function statefulSet(destination: Destination, topology: Topology, secretName: string): Fragment {
   const { name } = destination;
   const isReplicaSet = topology === 'replicaSet';
@@ -119,7 +157,7 @@ function statefulSet(destination: Destination, topology: Topology, secretName: s
                 ${parts.firstStartOnly}
                 # The container exits if only one of them is set.
                 ${parts.loginVariables(facts, secretName, { username })}
-              ${parts.probes(portCheck, 60)}
+              ${parts.probes(portCheck, 60, isReplicaSet ? memberCheck(destination) : portCheck)}
               ${parts.resources('250m', '1Gi')}
               ${parts.readOnlyContainer}
               volumeMounts:

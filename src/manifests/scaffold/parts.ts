@@ -174,10 +174,10 @@ export const firstStartOnly = yaml`
 `;
 
 /**
- * Returns a startup and a readiness probe with the same check. It must pass without the right password,
- * because that of a database can differ from the one in its Secret.
+ * Returns a startup and a readiness probe, by default with the same check. Both must pass without the right
+ * password, because that of a database can differ from the one in its Secret.
  */
-export function probes(check: Fragment, startupFailures: number): Fragment {
+export function probes(check: Fragment, startupFailures: number, readinessCheck = check): Fragment {
   return yaml`
     startupProbe:
       ${check}
@@ -185,7 +185,7 @@ export function probes(check: Fragment, startupFailures: number): Fragment {
       failureThreshold: ${startupFailures}
       timeoutSeconds: 3
     readinessProbe:
-      ${check}
+      ${readinessCheck}
       periodSeconds: 5
       timeoutSeconds: 3
   `;

@@ -31,6 +31,7 @@ export const mongo: Image = {
   },
   async install(root, log) {
     await installShellTools(root);
+    await installPrograms(root, '/usr', ['bin/dd', 'bin/tr']); // for the replica set's readiness probe
     await installPrograms(root, await condaForge('mongodb', '8.0', log), ['bin/mongod']);
     await installShell(root);
   },

@@ -84,6 +84,10 @@ const portCheck = yaml`
     port: ${client.name}
 `;
 
+function memberNames({ name, namespace, domain }: Destination): readonly string[] {
+  return [0, 1, 2].map((n) => `${name}-${n}.${name}.${namespace}.svc.${domain}`);
+}
+
 /**
  * Returns the readiness check of a member. It sends `{ hello: 1, $db: "admin" }` as an OP_MSG
  * (mongodb.com/docs/manual/reference/mongodb-wire-protocol). In the reply, a name ends with the byte 0, and
@@ -94,7 +98,9 @@ const portCheck = yaml`
  * - Pods start in order, so a first pod with an unfinished sync would wait forever for the second.
  *   `podManagementPolicy: Parallel` would avoid that, but can't be applied to an existing StatefulSet.
  */
-function memberCheck({ name, namespace, domain }: Destination): Fragment {
+function memberCheck(destination: Destination): Fragment {
+  // The final dot skips the search domains, whose servers may be slow to deny the name of a missing pod.
+  const peers = memberNames(destination).map((host) => `${host}.`);
   return yaml`
     # A member isn't ready while it syncs or recovers, so rollouts and drains
     # wait for it. If no primary or secondary lists it as a member, it is ready
@@ -113,7 +119,10 @@ function memberCheck({ name, namespace, domain }: Destination): Fragment {
             [[ $reply =~ (isWritablePrimary|secondary)=1 ]]
           }
           if serves 127.0.0.1; then exit 0; elif [[ -z $reply ]]; then exit 1; fi
-          for peer in ${name}-{0,1,2}.${name}.${namespace}.svc.${domain}.; do
+          peers=(
+            ${peers}
+          )
+          for peer in "\${peers[@]}"; do
             if serves "$peer" 2>/dev/null && [[ $reply == *"=$HOSTNAME."* ]]; then
               echo "This member is syncing or recovering. See rs.status()."
               exit 1
@@ -227,8 +236,9 @@ function keyVolumes(secretName: string): Fragment {
  * `collections` leaves out time series, views, and everything in `admin` and `config`. It counts with the key
  * file's user, so that a wrong password can be corrected after the new members have stored it.
  */
-function initiateContainer({ name, namespace, domain }: Destination, secretName: string): Fragment {
-  const hosts = [0, 1, 2].map((n) => `"${name}-${n}.${name}.${namespace}.svc.${domain}:${client.port}",`);
+function initiateContainer(destination: Destination, secretName: string): Fragment {
+  const { name, namespace } = destination;
+  const hosts = memberNames(destination).map((host) => `"${host}:${client.port}",`);
   return yaml`
     # Initiates the replica set from the third pod, unless a member already
     # belongs to one. Then it sleeps. Unlike a Job, it can be changed later.

@@ -91,7 +91,7 @@ class Member {
   probe(): string {
     const local = script
       .replace('127.0.0.1', this.#address)
-      .replace('db-{0,1,2}.db.shop.svc.cluster.local.', '127.0.{1,2,3}.1')
+      .replaceAll(/db-(\d)\.\S+/g, (_, ordinal) => `127.0.${Number(ordinal) + 1}.1`)
       .replace('27017', String(port));
     const env = { PATH: process.env['PATH'], HOSTNAME: this.#pod };
     const { status, stdout, stderr } = spawnSync(shell, [option, local], {

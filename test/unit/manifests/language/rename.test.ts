@@ -308,3 +308,15 @@ describe("a scaffold's generated Secret", () => {
     });
   }
 });
+
+describe("the scaffold of MongoDB's replica set", () => {
+  it('has the new name of its StatefulSet in the host names of its scripts', () => {
+    const { text } = scaffold(mongodb(), { replicas: 'replicaSet' }, (count) => new Uint8Array(count));
+    const marked = text.replace(/kind: StatefulSet\n[^]*? name: /, '$&‸');
+    const hosts = renamed({ 'db.yaml': marked }, 'db')['db.yaml']?.match(/\S+\.svc\.cluster\.local/g);
+    assert.deepEqual(
+      hosts?.map((host) => /[\w-]+/.exec(host)?.[0]),
+      ['db-0', 'db-1', 'db-2', 'db-0', 'db-1', 'db-2'],
+    );
+  });
+});

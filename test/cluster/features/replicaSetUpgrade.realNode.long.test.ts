@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
-import type { V1Pod } from '@kubernetes/client-node';
+import type { CoreV1Event, V1Pod } from '@kubernetes/client-node';
 import { MongoClient } from 'mongodb';
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { addDisk } from '../../../dev/cluster/realNode/disks.ts';
@@ -28,7 +28,12 @@ const run = promisify(execFile);
 const namespace = 'replica-set-upgrade';
 const { tag } = recommended('mongodb');
 const nextTag = tag.replace(/\d+$/, (patch) => String(Number(patch) + 1));
-const { text } = scaffold(mongodb(), { name: 'db', namespace, replicas: 'replicaSet' }, randomBytes);
+const answers = { name: 'db', namespace, replicas: 'replicaSet' };
+const text = scaffold(mongodb(), answers, randomBytes).text.replace(
+  '"--replSet"',
+  '"--setParameter=enableTestCommands=1", $&',
+);
+const withPortCheck = text.replace(/exec:\n[^]*?(?=\n +periodSeconds)/, 'tcpSocket: { port: mongodb }');
 
 describe('the scaffold of a MongoDB replica set', { skip }, () => {
   let cluster: Cluster;
@@ -68,11 +73,25 @@ describe('the scaffold of a MongoDB replica set', { skip }, () => {
     assert.equal(await orders.countDocuments(), stored);
   }
 
+  async function stopAndStart(): Promise<void> {
+    await kubectl('scale', 'statefulset/db', '--replicas=0');
+    await eventually('no pods', async () => (await cluster.list('pods', namespace)).length === 0, 300_000);
+    await kubectl('scale', 'statefulset/db', '--replicas=3');
+    await untilRunning(tag);
+  }
+
+  /** Makes every initial sync from a member hang, until that member restarts. */
+  async function holdSyncsFrom(ordinal: number): Promise<void> {
+    const only = connectionString.replace(/(?<=@)[^/]+/, (hosts) => hosts.split(',')[ordinal] ?? '');
+    await using member = new MongoClient(only, { directConnection: true });
+    await member.db('admin').command({ configureFailPoint: 'hangBeforeListDatabases', mode: 'alwaysOn' });
+  }
+
   before(async () => {
     cluster = await realNodeCluster();
     await addNextTag();
     for (const ordinal of [0, 1, 2]) await addDisk(cluster, namespace, `data-db-${ordinal}`);
-    await deployWithKubectl(cluster, text);
+    await deployWithKubectl(cluster, withPortCheck);
     await untilRunning(tag);
     worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
     const { context } = await worker.client.request(stateRequests.where);
@@ -90,6 +109,17 @@ describe('the scaffold of a MongoDB replica set', { skip }, () => {
     await cluster.stop();
   });
 
+  test('can be applied over a replica set whose readiness probe checks only the port', async (t) => {
+    assert.notEqual(withPortCheck, text);
+    const client = await clientOf(cluster.kubeconfig);
+    t.after(() => client.dispose());
+    await applyManifest(client, namespace, text);
+    await kubectl('rollout', 'status', 'statefulset/db', '--timeout=420s');
+    const { spec } = (await cluster.get<V1Pod>('pod', 'db-0', namespace)) ?? assert.fail();
+    assert.ok(spec?.containers[0]?.readinessProbe?.exec);
+    await assertWorks();
+  });
+
   test('keeps its data and accepts writes after an upgrade', async (t) => {
     const client = await clientOf(cluster.kubeconfig);
     t.after(() => client.dispose());
@@ -101,6 +131,35 @@ describe('the scaffold of a MongoDB replica set', { skip }, () => {
   test('keeps its data and accepts writes after a rollback', async () => {
     await perform(worker, { type: 'rollBack', set });
     await untilRunning(tag);
+    await assertWorks();
+  });
+
+  test('starts again after it was scaled to 0', async () => {
+    await stopAndStart();
+    await assertWorks();
+  });
+
+  test("isn't ready while a replaced volume syncs, and starts again if it is stopped meanwhile", async () => {
+    for (const ordinal of [1, 2]) await holdSyncsFrom(ordinal);
+    const firstPod = () => cluster.get<V1Pod>('pod', 'db-0', namespace);
+    const oldUid = (await firstPod())?.metadata?.uid;
+    const claims = [{ namespace, name: 'data-db-0' }];
+    await perform(worker, { type: 'replaceVolume', set, ordinal: 0, claims });
+
+    await using client = new MongoClient(connectionString);
+    const isSyncing = async (): Promise<boolean> => {
+      const pod = await firstPod();
+      if (!pod || pod.metadata?.uid === oldUid) return false;
+      assert.ok(!pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True'));
+      const { members } = await client.db('admin').command({ replSetGetStatus: 1 });
+      const events = await cluster.list<CoreV1Event>('events', namespace);
+      const hasFailedTwice = ({ involvedObject, message = '', count = 0 }: CoreV1Event): boolean =>
+        involvedObject.uid === pod.metadata?.uid && message.includes('syncing or recovering') && count > 1;
+      return (members as { stateStr: string }[])[0]?.stateStr === 'STARTUP2' && events.some(hasFailedTwice);
+    };
+    await eventually('the initial sync of db-0', isSyncing, 300_000, 500);
+
+    await stopAndStart();
     await assertWorks();
   });
 

@@ -43,18 +43,28 @@ export function* readiness({ availability, rollouts, model, steps }: Forecast): 
     const { now = 0, fewest: ready = 0 } = availability.find((entry) => entry.set.uid === set.uid) ?? {};
     if (ready >= now) continue;
     const members = model.original(set)?.raw.spec?.replicas ?? 0;
-    if (ready === 0) {
-      const isTemporary = pods.some(({ isReady }) => isReady);
-      if (takesTurns && isTemporary && isSpareArbiter(model, set)) continue;
-      const { kind, name, namespace } = set;
-      const isQuorum = members > 1 && votingSystemOf(set) !== undefined;
-      yield { code: 'no-ready-pod', kind, set: name, namespace, isTemporary, isQuorum };
-    } else if (ready * 2 <= members && votingSystemOf(set) !== undefined) {
-      const peers = readyPeers(model, set, takesTurns ? ready : undefined).map(({ name }) => name);
-      const code = peers.length > 0 && ready * 2 === members ? 'half-ready' : 'majority';
-      yield { code, set: set.name, namespace: set.namespace, ready, members, peers };
+    if (ready > 0) {
+      yield* lostMajority(model, set, { ready, members }, takesTurns);
+      continue;
     }
+    const isTemporary = pods.some(({ isReady }) => isReady);
+    if (takesTurns && isTemporary && isSpareArbiter(model, set)) continue;
+    const { kind, name, namespace } = set;
+    const isQuorum = members > 1 && votingSystemOf(set) !== undefined;
+    yield { code: 'no-ready-pod', kind, set: name, namespace, isTemporary, isQuorum };
   }
+}
+
+function* lostMajority(
+  model: Model,
+  set: SetItem,
+  { ready, members }: Record<'ready' | 'members', number>,
+  takesTurns: boolean,
+): Iterable<Risk> {
+  if (ready * 2 > members || votingSystemOf(set) === undefined) return;
+  const peers = readyPeers(model, set, takesTurns ? ready : undefined).map(({ name }) => name);
+  const code = peers.length > 0 && ready * 2 === members ? 'half-ready' : 'majority';
+  yield { code, set: set.name, namespace: set.namespace, ready, members, peers };
 }
 
 function votingSystemOf({ raw }: SetItem): string | undefined {

@@ -15,7 +15,6 @@ import { type AnySet, controllerOf, type PodItem } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
 import { isAvailable, isStarting, lastingClaims } from '../model/sets.ts';
-import { placeSuccessors } from '../simulation/scheduler.ts';
 import { listReadyPods, permissionOn, readSame } from './helpers/requests.worker.ts';
 import type { BaseStep, EvictionWait, Minimum, Simulation, StepHandler, StepRunner } from './stepHandler.ts';
 
@@ -176,6 +175,8 @@ function simulate(step: EvictPodStep, simulation: Simulation): void {
   // An operator may relax its budget. The step then still needs all other pods of the set.
   const isRelaxed = (): boolean =>
     model.healed !== 'nothing' && (!set || model.podsOf(set).every((one) => one === pod || isAvailable(one)));
+  // An earlier successor may still need its node.
+  if (model.unplaced.size > 0 && budgetsOf(model, pod).length > 0) simulation.waitUntil(() => true);
   if (!isAllowed()) {
     model.waitReasons.set(pod.uid, { type: 'eviction', name: pod.name });
     if (!simulation.waitUntil(() => isAllowed() || isRelaxed())) return;
@@ -183,7 +184,6 @@ function simulate(step: EvictPodStep, simulation: Simulation): void {
   const successor = set ? undefined : successorOf(model, pod);
   model.deletePod(pod);
   if (successor) model.unplaced.add(successor);
-  placeSuccessors(model);
 }
 
 /**

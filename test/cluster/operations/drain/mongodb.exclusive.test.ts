@@ -44,14 +44,17 @@ class FakeKubelet {
 
   see({ metadata: { name, uid, deletionTimestamp }, spec }: Live): void {
     if (name !== this.#name || !spec?.nodeName) return;
-    if (deletionTimestamp) this.#server?.kill();
-    else if (uid !== this.#uid) {
+    if (deletionTimestamp) {
+      this.#uid = undefined;
+      this.#server?.kill();
+    } else if (uid !== this.#uid) {
       this.#uid = uid;
-      this.#work = this.#work.then(() => this.#start());
+      this.#work = this.#work.then(() => this.#start(uid));
     }
   }
 
-  async #start(): Promise<void> {
+  /** Gives up if the pod is evicted meanwhile. */
+  async #start(uid: string): Promise<void> {
     await this.#untilEnded();
     const folder = join(cluster.dir, this.#pool.namespace, this.#name);
     await mkdir(folder, { recursive: true });
@@ -63,17 +66,20 @@ class FakeKubelet {
       '--nounixsocket',
     ];
     const quickShutdown = '--setParameter=shutdownTimeoutMillisForSignaledShutdown=500';
+    if (uid !== this.#uid) return;
     this.#server = spawn(mongod, [...args, quickShutdown], { stdio: 'ignore' });
     await untilPasses(async () => {
+      if (uid !== this.#uid) return;
       const { isWritablePrimary, secondary } = await this.command({ hello: 1 });
       assert.ok(isWritablePrimary || secondary);
     }, 120_000);
-    await this.#pool.setReady(this.#name, true);
+    if (uid === this.#uid) await this.#pool.setReady(this.#name, true);
   }
 
   async command(command: object) {
     await using client = new MongoClient(`mongodb://127.0.0.1:${this.port}/?directConnection=true`, {
       minHeartbeatFrequencyMS: 100,
+      serverSelectionTimeoutMS: 2_000,
     });
     return await client.db('admin').command(command);
   }
@@ -133,7 +139,7 @@ for (const [tool, { fewest: expected, run }] of Object.entries(drains)) {
     const members = [{ node: 0 }, { node: 0 }, { node: 1 }];
     await pool.addSet({ name: 'db', members, container, isParallel: true, isProbedByTest: true });
     const hosts = kubelets.map(({ port }) => `127.0.0.1:${port}`);
-    for (const kubelet of kubelets) await kubelet.command({ ping: 1 });
+    for (const kubelet of kubelets) await untilPasses(() => kubelet.command({ ping: 1 }), 60_000);
     const settings = { electionTimeoutMillis: 2_000, heartbeatIntervalMillis: 500 };
     await kubelets[0]?.command({
       replSetInitiate: { _id: 'rs', members: hosts.map((host, _id) => ({ _id, host })), settings },

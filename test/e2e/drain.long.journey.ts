@@ -78,7 +78,7 @@ journey(
         new RegExp(`^The drain will finish, but ledger-${at} will wait for the node\\.`),
       );
       t.diagnostic(
-        await window.toast(new RegExp(`Node ${node} is drained: .* Waiting for Uncordon: ledger-${at}\\.`)),
+        await window.toast(new RegExp(`Node ${node} is drained\\. Waiting for Uncordon: ledger-${at}\\.`)),
       );
       await window.command('notifications.clearAll');
       assert.deepEqual(pool.podsOn(at), []);

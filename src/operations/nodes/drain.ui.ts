@@ -68,18 +68,35 @@ function reportResult(node: string, confirmed: Plan, current: Plan, unready: rea
     return void notify('warning', text);
   }
   // The controllers may not have created these pods yet.
+  const returning = returningPods(confirmed);
+  if (returning.length > 0) {
+    const text = vscode.l10n.t(
+      "Node {0} may not stay drained, because the cordon doesn't stop {1}.",
+      node,
+      namesText(returning, 3),
+    );
+    return void notify('warning', text);
+  }
   const all = [...(confirmed.drain?.waiting ?? []), ...current.drain.waiting];
   const waiting = [...new Map(all.map((pod) => [nameKey(pod), pod])).values()];
   const { crowdedOut = [] } = confirmed.drain ?? {};
   const named = new Set([...waiting, ...crowdedOut].map(nameKey));
   const others = unready.filter((pod) => !named.has(nameKey(pod))).map(({ name, why }) => `${name} (${why})`);
   const text = sentences(
-    vscode.l10n.t('Node {0} is drained: only pods of DaemonSets and static pods are left.', node),
+    vscode.l10n.t('Node {0} is drained.', node),
     waiting.length > 0 && vscode.l10n.t('Waiting for Uncordon: {0}.', objectsText(waiting)),
     crowdedOut.length > 0 && vscode.l10n.t('Waiting for room: {0}.', objectsText(crowdedOut)),
     others.length > 0 && vscode.l10n.t('Not ready yet: {0}.', namesText(others)),
   );
   void notify('information', text);
+}
+
+function returningPods({ drain, risks }: Plan): readonly string[] {
+  const certain = risks.flatMap((risk) =>
+    risk.code === 'drain-blocked' && risk.type === 'return' ? risk.objects : [],
+  );
+  const possible = drain?.doubt?.type === 'return' ? drain.doubt.names : [];
+  return [...new Set([...certain.map(({ name }) => name), ...possible])];
 }
 
 export async function previewDrain(deps: ConfirmDeps, arg?: unknown): Promise<void> {

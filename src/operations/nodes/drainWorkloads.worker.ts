@@ -13,15 +13,20 @@ import { pathOf } from '../../plans/steps/helpers/requests.worker.ts';
 
 // What a drain costs the Jobs and Deployments, whose controllers aren't simulated.
 
+/** Also takes the pods of failing Jobs out of `expected.stranded`, because they get no successor. */
 export async function interruptedWorkloads(
   snapshot: Snapshot,
   pods: readonly PodItem[],
   expected: Model,
 ): Promise<readonly Risk[]> {
-  return [...(await jobRisks(snapshot, pods)), ...deploymentRisks(expected)];
+  return [...(await jobRisks(snapshot, pods, expected)), ...deploymentRisks(expected)];
 }
 
-async function jobRisks({ client, signal }: Snapshot, pods: readonly PodItem[]): Promise<readonly Risk[]> {
+async function jobRisks(
+  { client, signal }: Snapshot,
+  pods: readonly PodItem[],
+  expected: Model,
+): Promise<readonly Risk[]> {
   const running = pods.filter(
     (pod) =>
       controllerOf(pod)?.kind === 'Job' && !pod.hasEnded && !pod.isTerminating && !isHelperName(pod.name),
@@ -29,12 +34,14 @@ async function jobRisks({ client, signal }: Snapshot, pods: readonly PodItem[]):
   const jobs = [...Map.groupBy(running, (pod) => controllerOf(pod)?.uid).values()].map((own) => {
     const [pod] = own as [PodItem];
     const { name = '', uid } = controllerOf(pod) ?? {};
-    return { object: { ...types.Job, namespace: pod.namespace, name, uid }, evicted: own.length };
+    return { object: { ...types.Job, namespace: pod.namespace, name, uid }, evicted: own };
   });
   const failing = new Set<StepObject>();
   await inParallel(jobs, async ({ object, evicted }) => {
     const job = await getObject<Json<V1Job>>(client, pathOf(object), signal).catch(ifForbidden(undefined));
-    if (job && failsAfter(job, evicted)) failing.add(object);
+    if (!job || !failsAfter(job, evicted.length)) return;
+    failing.add(object);
+    for (const { uid } of evicted) expected.stranded.delete(uid);
   });
   const codeOf = (job: StepObject) => (failing.has(job) ? 'drain-fails-job' : 'drain-restarts-job');
   const byCode = Map.groupBy(

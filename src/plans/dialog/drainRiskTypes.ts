@@ -49,7 +49,7 @@ export const drainRiskTypes = {
     meaning: 'A drain evicts the pod of a Job, which starts it again',
     level: 'other',
     losesData: false,
-    message: ({ objects }) => l10n.t('These Jobs are interrupted: {0}.', objectsText(objects, 3)),
+    message: ({ objects }) => l10n.t('Interrupted Jobs: {0}.', objectsText(objects, 3)),
   }),
   'drain-outage': defineRisk<{ names: Names; isLasting: boolean }>({
     meaning: 'A drain evicts all ready pods of a Deployment',
@@ -60,10 +60,7 @@ export const drainRiskTypes = {
     message: ({ names, isLasting }) =>
       isLasting
         ? l10n.t('No pod of {0} will be ready.', namesText(names, 3))
-        : l10n.t(
-            'These Deployments have no ready pod until a new one has started: {0}.',
-            namesText(names, 6),
-          ),
+        : l10n.t('Without a ready pod until a new one has started: {0}.', namesText(names, 6)),
   }),
   'drain-empty-dir': defineRisk<Objects<{ volumes?: Names }>>({
     meaning: 'A drain evicts pods with `emptyDir` volumes. kubectl needs `--delete-emptydir-data`',
@@ -99,7 +96,11 @@ function blockerText(blocker: Objects & DrainBlocker): string {
       return budgetText(blocker, pods);
     case 'syncFailed':
       return sentences(
-        l10n.t('PodDisruptionBudget {0} allows no eviction: {1}', blocker.budget, sentence(blocker.problem)),
+        l10n.t(
+          "PodDisruptionBudget {0} can't count its pods, so it allows no eviction: {1}",
+          blocker.budget,
+          sentence(blocker.problem),
+        ),
         blocker.jobs.length > 0 && l10n.t('It also selects the pods of Job {0}.', namesText(blocker.jobs, 3)),
       );
     case 'budgets':
@@ -110,7 +111,7 @@ function blockerText(blocker: Objects & DrainBlocker): string {
       );
     case 'return':
       return l10n.t(
-        '{0} will return to the node, because of a nodeName, or because the cordon is tolerated and no other node fits.',
+        "{0} will return to the node, because the cordon doesn't stop it, and no other node fits.",
         pods,
       );
     case 'rejection':

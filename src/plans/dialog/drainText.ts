@@ -96,7 +96,7 @@ export function evictionText(plan: Plan, { isCordoned, held, sets }: Drain): str
 function changeText(isCordoned: boolean, count: number, mayStop: boolean): string {
   if (count === 0) return isCordoned ? l10n.t('This evicts no pod.') : l10n.t('This only cordons the node.');
   const all = count === 1 ? l10n.t('1 pod') : l10n.t('{0} pods', count);
-  const pods = mayStop ? l10n.t('up to {0}', all) : all;
+  const pods = mayStop && count > 1 ? l10n.t('up to {0}', all) : all;
   return isCordoned
     ? l10n.t('This evicts {0}.', pods)
     : l10n.t('This cordons the node, and evicts {0}.', pods);

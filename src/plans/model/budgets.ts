@@ -1,7 +1,7 @@
 import type { V1PodDisruptionBudget } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 import { selects } from '../../state/needs/placement.ts';
-import { hasType, isPod, type PodItem, type SimulatedObject, types } from './item.ts';
+import { controllerOf, hasType, isPod, type PodItem, type SimulatedObject, types } from './item.ts';
 import type { ClusterState, Model } from './model.ts';
 import { controllingSet, isAvailable, resolvePercentage } from './sets.ts';
 
@@ -54,8 +54,14 @@ function standingOf(model: Model, budget: Budget): Standing {
   const { spec = {}, status = {} } = budget.raw;
   const initialPods = [...model.state.items.values()].filter(isPod).filter((pod) => isCovered(pod, budget));
   const healthy = model.pods.filter((pod) => isCovered(pod, budget) && isAvailable(pod)).length;
-  if (syncFailure(budget) !== undefined) return { healthy, required: Infinity, allowed: 0 };
-  const sets = [...new Set(initialPods.map((pod) => controllingSet(model.items, pod)))];
+  // A Job has no scale, so the controller can count again once the finished pods of Jobs are gone.
+  const isDone = (pod: PodItem): boolean =>
+    controllerOf(pod)?.kind === 'Job' && pod.hasEnded && !model.find(pod);
+  const counted = initialPods.filter((pod) => !isDone(pod));
+  const isRepaired =
+    counted.length < initialPods.length && !counted.some((pod) => controllerOf(pod)?.kind === 'Job');
+  if (syncFailure(budget) !== undefined && !isRepaired) return { healthy, required: Infinity, allowed: 0 };
+  const sets = [...new Set(counted.map((pod) => controllingSet(model.items, pod)))];
   if (sets.every((set) => set?.kind === 'StatefulSet')) {
     const replicas = sets.reduce((sum, set) => sum + (set?.raw.spec?.replicas ?? 1), 0);
     const required = requiredPods(budget, replicas);

@@ -109,10 +109,7 @@ for (const hasBudget of [true, false]) {
       buttons: ['Drain', 'Show Plan'],
     });
     assert.deepEqual([pool.podsOn(0), fewest.get('zk')], [[], 2]);
-    assert.match(
-      fake.texts('information').join(),
-      /is drained: only pods of DaemonSets and static pods are left\.(?: Not ready yet: zk-0 \(.+\)\.)?$/,
-    );
+    assert.match(fake.texts('information').join(), /is drained\.(?: Not ready yet: zk-0 \(.+\)\.)?$/);
   });
 }
 
@@ -207,6 +204,14 @@ test('after a cancellation, a second drain waits for the starting member, and as
   await pool.setReady('zk-1', true);
   await second;
   assert.deepEqual([pool.podsOn(0), fewest.get('zk')], [[], 2]);
+});
+
+test("doesn't call a node drained if a pod tolerates the cordon", async (t) => {
+  const rules = { tolerations: [{ operator: 'Exists' }] };
+  const { ask } = await setUp(t, [{ name: 'db', members: [{ node: 0 }], rules }]);
+  assert.match((await ask(drainNode, 'Drain')).lines.join(), /db-0 may return/);
+  assert.deepEqual(fake.texts('information'), []);
+  assert.match(fake.texts('warning').join(), /may not stay drained|has new pods/);
 });
 
 test('says that the node stays cordoned after Cancel', async (t) => {

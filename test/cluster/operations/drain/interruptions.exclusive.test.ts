@@ -87,7 +87,7 @@ test("a protected context asks for the node's name before anything changes", asy
   assert.deepEqual([node?.spec.unschedulable, await isEvicted('db-0')], [undefined, false]);
 
   await answering(['Drain', name], drain);
-  assert.match(fake.texts('information').join(), / is drained: .* Not ready yet: db-0 \(/);
+  assert.match(fake.texts('information').join(), / is drained\. Not ready yet: db-0 \(/);
 });
 
 test('a drain evicts no further pod after its node is uncordoned', async (t) => {

@@ -162,7 +162,7 @@ test("a Deployment's budget needs a node for the first successor", async () => {
 
 test('a Deployment that loses all its pods is named, and an alarm if they get no node', async () => {
   const moving = await deployment({}).plan(drain);
-  assert.match(textOf(moving), /no ready pod until a new one has started: web\./);
+  assert.match(textOf(moving), /ready pod until a new one has started: web\./);
   assert.equal(isDangerous(moving), false);
   const stranded = await deployment({}, 1).plan(drain);
   assert.match(textOf(stranded), /No pod of web will be ready\..* web-1, web-2 will wait for the node/);
@@ -191,6 +191,8 @@ test("an operator may lift its budget, and a budget that can't count its pods is
     status: { phase: 'Succeeded' },
   });
   assert.match(textOf(await other.plan(drain)), /no eviction: jobs\.batch has no scale\. .* of Job dump\./);
+  other.put('Pod', 'dump-x', { spec: { nodeName: 'n1' } });
+  assert.match(textOf(await other.plan(drain)), /The drain will finish/);
 });
 
 const ignoring = { rules: [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget' }] }] };
@@ -201,12 +203,15 @@ for (const [job, fails] of [
   [{ spec: { backoffLimit: 0, podFailurePolicy: ignoring } }, false],
 ] as const) {
   test(`the Job ${JSON.stringify(job)} ${fails ? 'fails' : 'starts again'}`, async () => {
-    const api = addNodes(new FakeApi(), 2);
+    const api = addNodes(new FakeApi(), 1);
     api.put('Job', 'dump', job);
     api.put('Pod', 'dump-x', ownedBy('Job', 'dump'), { spec: { nodeName: 'n1' } }, readiness(true));
     const plan = await api.plan(drain);
-    assert.match(textOf(plan), fails ? /Job dump will fail/ : /Jobs are interrupted: dump/);
-    assert.deepEqual([isDangerous(plan), shouldStop(plan)], [fails, fails]);
+    assert.match(textOf(plan), fails ? /Job dump will fail/ : /Interrupted Jobs: dump/);
+    assert.deepEqual(
+      [isDangerous(plan), shouldStop(plan), plan.drain?.waiting.length],
+      [fails, fails, Number(!fails)],
+    );
   });
 }
 

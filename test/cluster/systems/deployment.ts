@@ -134,7 +134,9 @@ export class Deployment implements AsyncDisposable {
   async changeSecret(password: string): Promise<void> {
     const [name = ''] = /(?<= create secret generic )\S+/.exec(this.#text) ?? [];
     const keys = this.#text.match(/(?<=--from-literal=)[\w-]+/g) ?? assert.fail('No Secret');
-    const stringData = Object.fromEntries(keys.map((key) => [key, password]));
+    // A member of MongoDB with another key file can't join its peers.
+    const passwords = keys.filter((key) => key !== 'keyfile');
+    const stringData = Object.fromEntries(passwords.map((key) => [key, password]));
     await this.kubectl('patch', 'secret', name, `--patch=${JSON.stringify({ stringData })}`);
   }
 

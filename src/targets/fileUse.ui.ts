@@ -2,14 +2,17 @@ import * as vscode from 'vscode';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 import type { Deployment } from '../manifests/workspace/repository/deployments.ts';
 import { modelOf } from '../manifests/workspace/repository/model.ts';
-import { isStrayPatch } from '../manifests/workspace/repository/strayPatch.ts';
-import { folderOf } from '../manifests/workspace/repository/uris.ts';
+import { UNCHANGED, UNKNOWN } from '../manifests/workspace/repository/naming.ts';
+import { isPatchFile } from '../manifests/workspace/repository/patchFile.ts';
+import { folderOf, keyOf } from '../manifests/workspace/repository/uris.ts';
 
 /** A deployment, as commands and CodeLenses need it. */
-export interface Deployed extends Pick<Deployment, 'isKustomization' | 'naming' | 'tool' | 'brokenFile'> {
+export interface Deployed extends Omit<Deployment, 'folder'> {
   /** The URI of the folder. Its fragment tells apart what Flux or Argo CD make of it. This ID is stored. */
   readonly id: string;
   readonly folder: vscode.Uri;
+  /** True if the repository doesn't tell the namespace. `naming` then has the user's choice, if there is one. */
+  readonly asksNamespace: boolean;
   /** Returns the URIs of the files that its build reads. */
   inputs(): readonly string[];
 }
@@ -40,26 +43,43 @@ export function findUse(
   const all = model
     .deploymentsOf(uri)
     .filter(({ tool }) => needsBuild || tool !== undefined)
-    .map(({ folder: written, isKustomization, naming, tool, brokenFile }): Deployed => {
-      const folder = vscode.Uri.parse(written);
-      const { prefix, namespace, defaultNamespace, suffix } = naming;
-      const mark = [namespace ?? defaultNamespace, prefix, suffix].filter(Boolean).join('_');
-      const id = mark === '' ? String(folder) : `${String(folder)}#${mark}`;
-      return {
-        id,
-        folder,
-        isKustomization: isKustomization && needsBuild,
-        naming,
-        tool,
-        brokenFile,
-        inputs: () => model.inputsOf(written),
-      };
-    })
+    .map((deployment): Deployed => ({
+      ...deployment,
+      ...identify(deployment, remembered),
+      isKustomization: deployment.isKustomization && needsBuild,
+      inputs: () => model.inputsOf(deployment.folder),
+    }))
     .sort((a, b) => (a.id < b.id ? -1 : 1));
-  if (all.length === 0) return { type: needsBuild && isStrayPatch(uri, files) ? 'strayPatch' : 'plain' };
+  if (all.length === 0) {
+    const manifests = new Map(files.map((one) => [keyOf(one.uri), one.manifest]));
+    return {
+      type: needsBuild && isPatchFile(model, uri, (key) => manifests.get(key)) ? 'strayPatch' : 'plain',
+    };
+  }
   const exists = (folder: string): boolean =>
     model.graph.layerAt(folder) !== undefined || model.appliers.names(folder);
   return { type: 'deployed', all, chosen: chosenAmong(all, uri, remembered, exists) };
+}
+
+function identify(
+  { folder: written, naming }: Deployment,
+  remembered: readonly string[],
+): Pick<Deployed, 'id' | 'folder' | 'naming' | 'asksNamespace'> {
+  const folder = vscode.Uri.parse(written);
+  if (naming.isCertain) {
+    const { prefix, namespace, defaultNamespace, suffix } = naming;
+    const mark = [namespace ?? defaultNamespace, prefix, suffix].filter(Boolean).join('_');
+    return {
+      id: mark === '' ? String(folder) : `${String(folder)}#${mark}`,
+      folder,
+      naming,
+      asksNamespace: false,
+    };
+  }
+  const start = `${String(folder)}#?`;
+  const id = remembered.find((one) => one.startsWith(start) && one !== start) ?? start;
+  const namespace = id.slice(start.length);
+  return { id, folder, naming: namespace ? { ...UNCHANGED, namespace } : UNKNOWN, asksNamespace: true };
 }
 
 /** Nothing takes the place of a choice that has disappeared, as on another branch, or no longer fits. */

@@ -13,11 +13,18 @@ import { stateRequests } from '../state/protocol.ts';
 import { findChartFolder } from './chartFiles.ui.ts';
 import { chooseAmong, chooseManifest } from './chooseManifest.ui.ts';
 import type { Deployed } from './fileUse.ui.ts';
-import { applierError, isBuilt, overlayName } from './names.ui.ts';
+import { differenceError, isBuilt, overlayName } from './names.ui.ts';
 import { parseOutputUri } from './outputUri.ui.ts';
 import type { Overlays } from './overlays.ui.ts';
-import { changesInFront, isUserFile, showsListOfChanges, urisInFront, workingFileOf } from './tabs.ui.ts';
-import { type FileSource, MANIFEST_FILE, type Source, type Target } from './target.ui.ts';
+import {
+  changesInFront,
+  filesInMergeEditors,
+  isUserFile,
+  showsListOfChanges,
+  urisInFront,
+  workingFileOf,
+} from './tabs.ui.ts';
+import { type FileSource, MANIFEST_FILE, type Needs, type Source, type Target } from './target.ui.ts';
 
 export interface TargetDeps {
   readonly worker: Pick<WorkerClient, 'request'>;
@@ -33,6 +40,8 @@ export interface ManifestCommand {
   readonly title: string;
   /** False if the command only compares. */
   readonly changes: boolean;
+  /** Defaults to `values`. */
+  readonly needs?: Needs;
 }
 
 /**
@@ -136,7 +145,7 @@ async function ofTab(
 }
 
 async function mayBeManifest({ overlays }: TargetDeps, uri: vscode.Uri): Promise<boolean> {
-  if (await showsManifest(uri)) return true;
+  if ((await showsManifest(uri)) || (await findChartFolder(uri))) return true;
   // A kustomization can use files of any kind, as for its generators.
   const use = await overlays.useOf(uri);
   return use.type === 'strayPatch' || isBuilt(use);
@@ -147,7 +156,11 @@ async function showsManifest(uri: vscode.Uri): Promise<boolean> {
   const document = await vscode.workspace.openTextDocument(uri);
   if (['yaml', 'helm'].includes(document.languageId)) return true;
   // A manifest can also be JSON, or pasted into an editor without a language.
-  return ['json', 'plaintext'].includes(document.languageId) && looksLikeManifest(parse(document.getText()));
+  if (!['json', 'jsonc', 'plaintext'].includes(document.languageId)) return false;
+  const manifest = parse(document.getText());
+  const isBroken =
+    manifest.documents.some(({ error }) => error) && /\bapiVersion["']?\s*:/.test(manifest.text);
+  return isBroken || looksLikeManifest(manifest);
 }
 
 async function ofOutput(deps: TargetDeps, output: vscode.Uri, command: ManifestCommand): Promise<Target> {
@@ -179,7 +192,7 @@ async function isForHelm({ choices, overlays }: TargetDeps, uri: vscode.Uri): Pr
 async function ofFiles(
   deps: TargetDeps,
   selection: readonly vscode.Uri[],
-  { changes }: ManifestCommand,
+  { changes, needs = 'values' }: ManifestCommand,
   { isIndirect, isExact = false }: Pick<Target, 'isIndirect'> & { readonly isExact?: boolean },
 ): Promise<Target> {
   const files = (await Promise.all(selection.map(filesIn))).flat();
@@ -192,36 +205,49 @@ async function ofFiles(
     where.context,
     isExact ? selection[0] : undefined,
   );
+  for (const deployed of deployments) assertKnown(deployed, needs);
+  assertMerged([
+    ...files.map(({ uri }) => String(uri)),
+    ...deployments.flatMap((one) => one?.inputs() ?? []),
+  ]);
+  const stated = deployments.map((one) => one?.naming.namespace ?? one?.naming.defaultNamespace);
+  const namespace = stated.find(Boolean) ?? where.namespace;
   const sources = files.map((file, i): Source => {
     const deployed = deployments[i];
-    const forcedNamespace = deployed?.naming.namespace;
+    const own = stated[i] ?? where.namespace;
+    const applied = {
+      forcedNamespace: deployed?.naming.namespace,
+      defaultNamespace: own === namespace ? undefined : own,
+      fluxSteps: deployed?.steps,
+    };
     return deployed?.isKustomization
-      ? { type: 'overlay', uri: deployed.folder, forcedNamespace }
-      : { ...file, forcedNamespace };
+      ? { type: 'overlay', uri: deployed.folder, ...applied }
+      : { ...file, ...applied };
   });
   return {
     sources: [...new Map(sources.map((source) => [String(source.uri), source])).values()],
-    where: { ...where, namespace: commonNamespace(deployments, where.namespace) },
+    where: { ...where, namespace },
     isIndirect,
   };
 }
 
-/** Returns the namespace for objects without one. @throws UserError unless the deployments have the same */
-function commonNamespace(deployments: readonly (Deployed | undefined)[], assumed: string): string {
-  const namespaces = new Set<string>();
-  for (const deployed of deployments) {
-    const { namespace, defaultNamespace, prefix, suffix, isCertain = true } = deployed?.naming ?? {};
-    if (deployed && (prefix || suffix || !isCertain)) throw applierError(deployed);
-    namespaces.add(namespace ?? defaultNamespace ?? assumed);
-  }
-  if (namespaces.size <= 1) return [...namespaces][0] ?? assumed;
+/** @throws UserError if Flux or Argo CD may change what the command needs */
+function assertKnown(deployed: Deployed | undefined, needs: Needs): void {
+  const difference = deployed?.difference;
+  const keepsNames = difference?.type === 'field' && difference.effect === 'values';
+  if (deployed && difference && !(keepsNames && needs === 'names')) throw differenceError(deployed);
+}
+
+/** In place of an open conflict, the result of a merge editor has the text of the ancestor. @throws UserError */
+function assertMerged(uris: readonly string[]): void {
+  const merging = filesInMergeEditors().find((file) =>
+    uris.some((uri) => String(vscode.Uri.parse(uri)) === String(file)),
+  );
+  if (!merging) return;
   throw new UserError({
     code: 'invalid',
-    message: vscode.l10n.t(
-      'The selected files are deployed to different namespaces: {0}.',
-      shortListText([...namespaces]),
-    ),
-    remedy: vscode.l10n.t('Select the files of one namespace at a time.'),
+    message: vscode.l10n.t('{0} is open in the merge editor.', vscode.workspace.asRelativePath(merging)),
+    remedy: vscode.l10n.t('Complete the merge, and try again.'),
   });
 }
 

@@ -9,10 +9,14 @@ export function overlayName(folder: vscode.Uri): string {
 }
 
 /** Adds the namespace that Flux or Argo CD sets, because they can deploy one folder several times. */
-export function deployedName({ folder, naming }: Deployed): string {
+export function deployedName({ folder, naming, asksNamespace }: Deployed): string {
   const namespace = naming.namespace ?? naming.defaultNamespace;
   const name = overlayName(folder);
-  return namespace === undefined ? name : vscode.l10n.t('{0} (namespace {1})', name, namespace);
+  if (!asksNamespace)
+    return namespace === undefined ? name : vscode.l10n.t('{0} (namespace {1})', name, namespace);
+  return namespace === undefined
+    ? vscode.l10n.t('{0} (namespace unknown)', name)
+    : vscode.l10n.t('{0} (namespace {1}, your choice)', name, namespace);
 }
 
 /** Returns whether a kustomization builds a file. */
@@ -20,30 +24,55 @@ export function isBuilt(use: FileUse): boolean {
   return use.type === 'deployed' && use.all.some((one) => one.isKustomization);
 }
 
-/** Explains why only Flux or Argo CD can tell the names of a folder's objects. */
-export function applierError({ folder, naming, tool = 'Flux', brokenFile }: Deployed): UserError {
-  if (brokenFile !== undefined) {
-    const path = vscode.workspace.asRelativePath(vscode.Uri.parse(brokenFile));
-    return new UserError({
-      code: 'invalid',
-      message: vscode.l10n.t(
-        'The namespace of {0} is unknown, because {1} is invalid YAML.',
-        overlayName(folder),
-        path,
-      ),
-      remedy: vscode.l10n.t('Correct it, and try again.'),
-    });
+/** Says why Flux or Argo CD may send other objects than a folder has. */
+export function differenceText({ folder, difference, tool = 'Flux' }: Deployed): string {
+  if (!difference) return '';
+  const [name, file] = [
+    overlayName(folder),
+    vscode.workspace.asRelativePath(vscode.Uri.parse(difference.file)),
+  ];
+  switch (difference.type) {
+    case 'invalidYaml':
+      return vscode.l10n.t(
+        "It's unknown how {0} deploys {1}, because {2} is invalid YAML.",
+        tool,
+        name,
+        file,
+      );
+    case 'patch':
+      return vscode.l10n.t('A patch in {0} may change how {1} deploys {2}.', file, tool, name);
+    case 'field':
+      if (difference.effect === 'variable')
+        return vscode.l10n.t(
+          '{0} takes the names in {1} from a variable: see {2} in {3}.',
+          tool,
+          name,
+          difference.field,
+          file,
+        );
+      return vscode.l10n.t(
+        '{0} may change the objects of {1}: {2} sets {3}.',
+        tool,
+        name,
+        file,
+        difference.field,
+      );
   }
+}
+
+export function differenceError(deployed: Deployed): UserError {
+  const { difference, tool = 'Flux' } = deployed;
+  const preview = tool === 'Flux' ? 'flux diff kustomization' : 'argocd app diff';
   return new UserError({
     code: 'invalid',
-    message:
-      naming.prefix || naming.suffix
-        ? vscode.l10n.t('{0} changes the names of the objects in {1}.', tool, overlayName(folder))
+    message: differenceText(deployed),
+    remedy:
+      difference?.type === 'invalidYaml'
+        ? vscode.l10n.t('Correct it, and try again.')
         : vscode.l10n.t(
-            '{0} takes the namespace or the names in {1} from a variable.',
+            'Commit your change, and let {0} deploy it. To preview it, run "{1}".',
             tool,
-            overlayName(folder),
+            preview,
           ),
-    remedy: vscode.l10n.t('Deploy them with {0}, and use the Sets view for other commands.', tool),
   });
 }

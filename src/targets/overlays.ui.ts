@@ -4,6 +4,7 @@ import { Emitter, type Event } from '../base/emitter.ts';
 import { UserError } from '../base/errors.ts';
 import type { Choices } from '../host/choices.ts';
 import { pick } from '../host/quickInput.ts';
+import type { WorkerClient } from '../host/workerClient.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 import type { Deployed, FileUse } from './fileUse.ui.ts';
 import type { ModelFiles } from './modelFiles.ui.ts';
@@ -99,10 +100,31 @@ export class Overlays extends DisposableStore {
   }
 
   #shownChoice(file: vscode.Uri, { chosen }: Choice): Deployed | undefined {
-    const isShown = vscode.window.visibleTextEditors.some(
-      ({ document }) => String(document.uri) === String(file) && this.shownIn.get(document) === chosen?.id,
+    return chosen && this.isShown(file, chosen) ? chosen : undefined;
+  }
+
+  /** Returns whether a visible CodeLens of a file shows a deployment. */
+  isShown(file: vscode.Uri, { id }: Deployed): boolean {
+    return vscode.window.visibleTextEditors.some(
+      ({ document }) => String(document.uri) === String(file) && this.shownIn.get(document) === id,
     );
-    return isShown ? chosen : undefined;
+  }
+
+  /**
+   * Asks for the namespace of a deployment whose repository doesn't tell it, and remembers it.
+   * @throws UserError (`cancelled`)
+   */
+  async askNamespace(
+    deployed: Deployed,
+    worker: Pick<WorkerClient, 'request'>,
+    context: string,
+  ): Promise<Deployed> {
+    const { askNamespace } = await import('./askNamespace.ui.ts');
+    const namespace = await askNamespace(deployed, worker, context);
+    const id = `${String(deployed.folder)}#?${namespace}`;
+    await this.#deps.choices.preferOverlay(context, id);
+    this.#changed.fire();
+    return { ...deployed, id, naming: { ...deployed.naming, namespace, isCertain: true } };
   }
 
   /** Asks for one of a file's deployments, and remembers it. @throws UserError (`cancelled`) */

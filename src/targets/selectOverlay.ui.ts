@@ -7,10 +7,13 @@ interface Deps extends Pick<TargetDeps, 'worker'> {
   readonly overlays: Overlays;
 }
 
-/** *Select Overlay* sets the overlay of a file's CodeLenses and commands, in this context. */
+/** *Select Overlay* sets the overlay of a file's CodeLenses and commands in this context, and its namespace. */
 export async function selectOverlay({ overlays, worker }: Deps, file?: unknown): Promise<void> {
   if (!(file instanceof vscode.Uri)) return;
   const { context } = await worker.request(stateRequests.where);
   const use = await overlays.useOf(file, context);
-  if (use.type === 'deployed') await overlays.ask(file, use, context);
+  if (use.type !== 'deployed') return;
+  const only = use.all.length === 1 && use.chosen?.asksNamespace ? use.chosen : undefined;
+  const deployed = only ?? (await overlays.ask(file, use, context));
+  if (deployed.asksNamespace) await overlays.askNamespace(deployed, worker, context);
 }

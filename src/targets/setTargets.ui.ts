@@ -13,12 +13,12 @@ import type { OverlaySet } from '../manifests/workspace/repository/sets.ts';
 import { renderRequests } from '../render/protocol.ts';
 import { type SetInManifest, stateRequests } from '../state/protocol.ts';
 import type { Deployed, FileUse } from './fileUse.ui.ts';
-import { applierError, overlayName } from './names.ui.ts';
+import { overlayName } from './names.ui.ts';
 import type { Overlays } from './overlays.ui.ts';
 
 interface Deps {
   readonly worker: Pick<WorkerClient, 'request' | 'running'>;
-  readonly overlays: Pick<Overlays, 'choose'>;
+  readonly overlays: Pick<Overlays, 'choose' | 'isShown' | 'askNamespace'>;
   /** Fires when a manifest has changed on disk. */
   readonly onDidChangeFiles: Event<void>;
   readonly log: { error(message: string): void };
@@ -75,7 +75,8 @@ export class SetTargets extends DisposableStore {
     if (use.type === 'plain') return [written];
     if (use.type === 'strayPatch') return [];
     const { chosen } = use;
-    if (!chosen?.isKustomization) return chosen && deployedBy(chosen, [written]);
+    if (!chosen?.naming.isCertain) return undefined;
+    if (!chosen.isKustomization) return deployedBy(chosen, [written]);
     const sets = this.#lastBuild(chosen);
     return sets && deployedBy(chosen, madeFrom(sets, file, written));
   }
@@ -87,10 +88,12 @@ export class SetTargets extends DisposableStore {
   async resolve({ file, ...selection }: ManifestSelection): Promise<ManifestSelection> {
     if (!file) return selection;
     requireTrust();
-    const { context } = await this.#deps.worker.request(stateRequests.where);
-    const [deployed] = await this.#deps.overlays.choose([file], context);
-    if (!deployed) return selection;
-    if (!deployed.naming.isCertain) throw applierError(deployed);
+    const { overlays, worker } = this.#deps;
+    const { context } = await worker.request(stateRequests.where);
+    const [chosen] = await overlays.choose([file], context);
+    if (!chosen) return selection;
+    const isSettled = !chosen.asksNamespace || (chosen.naming.isCertain && overlays.isShown(file, chosen));
+    const deployed = isSettled ? chosen : await overlays.askNamespace(chosen, worker, context);
     const [written, { folder }] = [selection.manifest, deployed];
     const build = () =>
       withStatus(vscode.l10n.t('Building {0}…', overlayName(folder)), () => this.#request(folder));
@@ -136,7 +139,7 @@ export class SetTargets extends DisposableStore {
 }
 
 function deployedBy({ naming }: Deployed, sets: readonly SetTarget[]): readonly SetTarget[] {
-  return naming.isCertain ? sets.map((set) => renamed(set, naming)) : [];
+  return sets.map((set) => renamed(set, naming));
 }
 
 function madeFrom(

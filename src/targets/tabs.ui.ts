@@ -25,6 +25,8 @@ export function urisInFront(): readonly vscode.Uri[] {
   const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
   // The cursor can be in a panel, such as Output.
   if (input instanceof vscode.TabInputText) return [input.uri];
+  const merged = mergeResultIn(input);
+  if (merged) return [merged];
   const diffs = diffsIn(input);
   const withCursor = diffs.find(({ original, modified }) =>
     [original, modified].map(String).includes(String(focused)),
@@ -57,6 +59,17 @@ function diffsIn(input: unknown): readonly vscode.TabInputTextDiff[] {
   if (input instanceof vscode.TabInputTextDiff) return [input];
   // The tab of several changes has no declared type yet.
   return (input as { textDiffs?: vscode.TabInputTextDiff[] } | undefined)?.textDiffs ?? [];
+}
+
+/** The tab of a merge editor has no declared type yet. */
+function mergeResultIn(input: unknown): vscode.Uri | undefined {
+  return (input as { result?: vscode.Uri } | undefined)?.result;
+}
+
+export function filesInMergeEditors(): readonly vscode.Uri[] {
+  return vscode.window.tabGroups.all
+    .flatMap(({ tabs }) => tabs)
+    .flatMap(({ input }) => mergeResultIn(input) ?? []);
 }
 
 /** Reads the tabs, because VS Code loads the document of a restored tab only when it is shown. */

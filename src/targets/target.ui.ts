@@ -1,12 +1,20 @@
 import type * as vscode from 'vscode';
+import type { FluxStep } from '../manifests/workspace/repository/deployments.ts';
 import type { Where } from '../state/protocol.ts';
 
 /** The files that `kubectl apply -f` reads from a folder. */
 export const MANIFEST_FILE = /\.(?:ya?ml|json)$/i;
 
+/** What a command reads from its objects. Deleting needs only their kinds, namespaces and names. */
+export type Needs = 'values' | 'names';
+
 interface Applied {
   /** The namespace into which Flux or Argo CD moves all objects, whichever they have. */
   readonly forcedNamespace?: string | undefined;
+  /** The namespace of its objects without one, if that isn't the target's. */
+  readonly defaultNamespace?: string | undefined;
+  /** The steps that Flux runs after the build. */
+  readonly fluxSteps?: readonly FluxStep[] | undefined;
 }
 
 /** A manifest that is applied as it is written. */

@@ -266,7 +266,7 @@ export const workspace = {
       what instanceof Uri
         ? {
             uri: what,
-            languageId: /\.ya?ml$/.test(what.path) ? 'yaml' : 'other',
+            languageId: /\.(yaml|json)$/.exec(what.path.replace(/\.yml$/, '.yaml'))?.[1] ?? 'other',
             getText: () => fake.files[what.path] ?? '',
           }
         : { uri: { untitled: what.content }, getText: () => what.content },

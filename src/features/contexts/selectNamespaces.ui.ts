@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { ifForbidden } from '../../base/errors.ts';
 import { askText, pickSome } from '../../host/quickInput.ts';
 import { selectedNamespaces, stateRequests } from '../../state/protocol.ts';
+import { namespaceFault } from '../../targets/askNamespace.ui.ts';
 import type { Deps } from './selectContext.ui.ts';
 
 /** *Select Namespaces* applies to this window's context. Users who can't list namespaces type the names. */
@@ -38,10 +39,7 @@ async function typed(current: readonly string[] | undefined): Promise<readonly s
       "You don't have permission to list namespaces. Enter names separated by commas. If you enter nothing, the context's namespace is used.",
     ),
     value: current?.join(', ') ?? '',
-    validate: (value) =>
-      split(value).every((name) => /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name))
-        ? undefined
-        : vscode.l10n.t('Invalid namespace. Use lowercase letters, digits and "-", at most 63 characters.'),
+    validate: (value) => split(value).map(namespaceFault).find(Boolean),
   });
   return split(text);
 }

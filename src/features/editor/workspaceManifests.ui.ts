@@ -7,7 +7,7 @@ import { decodeText } from '../../base/text.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { isSnapshot } from '../../manifests/workspace/snapshots.ts';
 import { isKustomization, kustomizationNames } from '../../manifests/yaml/kustomization.ts';
-import { MAX_MANIFEST_MB, parse } from '../../manifests/yaml/parse.ts';
+import { type Manifest, MAX_MANIFEST_MB, parse } from '../../manifests/yaml/parse.ts';
 import type { WorkspaceSearch } from './workspaceSearch.ui.ts';
 
 const pattern = '**/*.{yaml,yml}';
@@ -138,16 +138,24 @@ export class WorkspaceManifests extends DisposableStore {
     return this.#files.values();
   }
 
-  /** Reads the files that contain this text but aren't indexed, such as large ones and JSON manifests. */
+  textOf(file: vscode.Uri): string | undefined {
+    return this.#files.get(file.toString())?.manifest.text;
+  }
+
+  /**
+   * Reads the files that contain this text but aren't indexed, such as large ones, JSON manifests, and the
+   * files of generators.
+   */
   async alsoWith(text: string): Promise<readonly ManifestFile[]> {
     const found: ManifestFile[] = [];
     const documents = new Map(vscode.workspace.textDocuments.map((open) => [open.uri.toString(), open]));
-    for (const uri of await vscode.workspace.findFiles('**/*.{yaml,yml,json}', excluded)) {
-      const key = uri.toString();
+    const inputs = await (await this.#searching()).generatorFiles([...this.files]);
+    const manifests = await vscode.workspace.findFiles('**/*.{yaml,yml,json}', excluded);
+    for (const [key, uri] of new Map([...manifests, ...inputs].map((one) => [one.toString(), one]))) {
       if (this.#files.has(key)) continue;
       // Edits apply to the text in the editor, which may be unsaved.
       const content = documents.get(key)?.getText() ?? decodeText(await vscode.workspace.fs.readFile(uri));
-      const isOtherJson = key.endsWith('.json') && !content.includes('"apiVersion"');
+      const isOtherJson = key.endsWith('.json') && !content.includes('"apiVersion"') && !inputs.includes(uri);
       const isLargeData = content.length > largestFile && !/\bkind["']?:/.test(content);
       if (!content.includes(text) || isOtherJson || isLargeData) continue;
       if (content.length > MAX_MANIFEST_MB << 20) {
@@ -163,7 +171,10 @@ export class WorkspaceManifests extends DisposableStore {
         });
       }
       const known = this.#lastFound.get(key);
-      found.push(known?.manifest.text === content ? known : { uri: key, manifest: parse(content) });
+      // As in a template, only the words of other text are known.
+      const read = (): Manifest =>
+        /\.(?:ya?ml|json)$/.test(key) ? parse(content) : { ...parse(''), text: content, templated: true };
+      found.push(known?.manifest.text === content ? known : { uri: key, manifest: read() });
     }
     this.#lastFound = new Map(found.map((file) => [file.uri, file]));
     return found;
@@ -198,7 +209,7 @@ export class WorkspaceManifests extends DisposableStore {
       const bytes = await vscode.workspace.fs.readFile(uri);
       const limit = isKustomization(key) ? MAX_MANIFEST_MB << 20 : largestFile;
       const text = bytes.length > limit ? undefined : decodeText(bytes);
-      const mayShapeModel = isKustomization(key) || search.mayShapeModel(text ?? '');
+      const mayShapeModel = search.mayShapeModel(key, text ?? '');
       const manifest = text !== undefined && (mayShapeModel || !onlyModel) ? parse(text) : undefined;
       if (manifest && (mayShapeModel || manifest.documents.some(({ objects }) => objects.length > 0)))
         this.#files.set(key, { uri: key, manifest, checkout: await search.checkoutOf(uri, manifest.text) });

@@ -33,7 +33,7 @@ export class WorkspaceSearch {
   /** Returns the checkout of a file that may belong to Flux or Argo CD. */
   async checkoutOf(file: vscode.Uri, text: string): Promise<Checkout | undefined> {
     const root = vscode.workspace.getWorkspaceFolder(file)?.uri;
-    if (!root || !mayShapeModel(text)) return undefined;
+    if (!root || !mayShapeModel('', text)) return undefined;
     return (await this.#gitAround(file)) ?? checkoutAt(String(root));
   }
 
@@ -46,6 +46,15 @@ export class WorkspaceSearch {
       const config = vscode.workspace.fs.readFile(vscode.Uri.joinPath(git, 'config')).then(decodeText);
       return checkoutAt(String(folder), await ifFound(config));
     });
+  }
+
+  /** Returns the files in the workspace that generators, charts and plugins read, even if Git ignores them. */
+  async generatorFiles(known: readonly ManifestFile[]): Promise<readonly vscode.Uri[]> {
+    const uris = [...new Set(modelOf(known).otherInputs())]
+      .map((uri) => vscode.Uri.parse(uri))
+      .filter((uri) => vscode.workspace.getWorkspaceFolder(uri));
+    const stats = await Promise.all(uris.map((uri) => ifFound(vscode.workspace.fs.stat(uri))));
+    return uris.filter((_, i) => stats[i]?.type === vscode.FileType.File);
   }
 
   /** Returns the YAML files in a file's folder, followed by those that kustomizations apply with it. */

@@ -163,13 +163,9 @@ export function problemWithout(
   return problemAt(place, message, { path: inputAt(map, field), ...more });
 }
 
-/**
- * Returns whether an object is a kustomize patch. Incomplete objects (`context.partial`) always count as
- * patches. So do files that a kustomization lists as patches, and files in the kustomization's directory that
- * aren't listed as resources.
- */
-export function isPatch({ file, scope, partial }: Pick<RuleContext, 'file' | 'scope' | 'partial'>): boolean {
-  return partial || scope.repository.isPatch(file.uri);
+/** Returns whether an object is a kustomize patch. Incomplete objects always count as patches. */
+export function isPatch({ scope, partial }: Pick<RuleContext, 'scope' | 'partial'>): boolean {
+  return partial || scope.isPatch;
 }
 
 /** Turns an error into a warning if there is an uncertainty: a sentence about why it may not apply. */

@@ -7,6 +7,7 @@ import { closest, mayShareAnyNamespace } from './closest.ts';
 import type { ManifestFile } from './file.ts';
 import { objectsIn } from './repository/layer.ts';
 import { modelOf, type RepositoryModel } from './repository/model.ts';
+import { isPatchFile } from './repository/patchFile.ts';
 import { folderOf, keyOf } from './repository/uris.ts';
 import { hasAll, labelsIn, selects, type Workload, workloadOf } from './workloads.ts';
 
@@ -42,6 +43,7 @@ class Index {
   readonly byLabel = new Map<string, LocatedWorkload[]>();
   /** StatefulSets by their `serviceName`. */
   readonly byService = new Map<string, LocatedSet[]>();
+  /** By {@link keyOf}. */
   readonly manifests = new Map<string, Manifest>();
   readonly byFolder = new Map<string, string[]>();
   readonly #positions = new Map<string, Map<KeysOf, ReadonlyMap<string, readonly number[]>>>();
@@ -62,7 +64,7 @@ class Index {
   constructor(files: readonly ManifestFile[]) {
     this.#files = files;
     for (const file of files) {
-      this.manifests.set(file.uri, file.manifest);
+      this.manifests.set(keyOf(file.uri), file.manifest);
       addTo(this.byFolder, folderOf(file.uri), file.uri);
       for (const object of objectsIn(file.manifest)) this.#add({ object, file });
     }
@@ -148,6 +150,7 @@ export class Scope {
   readonly #labelled = new Map<string, readonly LocatedWorkload[]>();
   #together: readonly Located[] | undefined;
   #applied: ReadonlySet<string> | undefined;
+  #isPatch: boolean | undefined;
 
   /**
    * Creates the scope of the file `own`. Lookups return that file's objects first. `files` may include `own`.
@@ -157,10 +160,19 @@ export class Scope {
     this.#own = indexFiles([own]);
     this.#all = indexFiles(files);
     this.#uri = own.uri;
-    const isAmongAll = this.#all.manifests.get(own.uri) === own.manifest;
+    const isAmongAll = this.#all.manifests.get(keyOf(own.uri)) === own.manifest;
     this.repository = isAmongAll
       ? this.#all.repository
       : modelOf([own, ...files.filter(({ uri }) => uri !== own.uri)]);
+  }
+
+  /** True if the current file is a patch, whether a kustomization lists it or not. */
+  get isPatch(): boolean {
+    return (this.#isPatch ??= isPatchFile(this.repository, this.#uri, (key) => this.#manifestAt(key)));
+  }
+
+  #manifestAt(key: string): Manifest | undefined {
+    return this.#own.manifests.get(key) ?? this.#all.manifests.get(key);
   }
 
   *objects(): Generator<Located> {
@@ -212,7 +224,9 @@ export class Scope {
   }
 
   #elsewhere<T extends { readonly file: ManifestFile }>(found: readonly T[] = []): readonly T[] {
-    return this.#all.manifests.has(this.#uri) ? found.filter(({ file }) => file.uri !== this.#uri) : found;
+    return this.#all.manifests.has(keyOf(this.#uri))
+      ? found.filter(({ file }) => file.uri !== this.#uri)
+      : found;
   }
 
   /**
@@ -297,7 +311,7 @@ export class Scope {
     const found: Located[] = [];
     for (const uri of new Set([this.#uri, ...others])) {
       if (found.length > MAX_TOGETHER) break;
-      const manifest = this.#own.manifests.get(uri) ?? this.#all.manifests.get(uri);
+      const manifest = this.#manifestAt(keyOf(uri));
       if (!manifest) continue;
       for (const object of objectsIn(manifest)) found.push({ object, file: { uri, manifest } });
     }

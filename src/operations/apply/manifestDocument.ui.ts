@@ -3,14 +3,16 @@ import { toErrorData, UserError } from '../../base/errors.ts';
 import { LineMap } from '../../base/text.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
+import { kindNamed } from '../../manifests/schema/kinds.ts';
 import { kustomizationNames } from '../../manifests/yaml/kustomization.ts';
 import { seqAt } from '../../manifests/yaml/nodes.ts';
-import { type Manifest, MAX_MANIFEST_MB, parse } from '../../manifests/yaml/parse.ts';
+import { type KubeObject, type Manifest, MAX_MANIFEST_MB, parse } from '../../manifests/yaml/parse.ts';
 import { invalidError } from '../../plans/model/errors.ts';
-import type { FileSource, Source, Target } from '../../targets/target.ui.ts';
+import type { FileSource, Needs, Source, Target } from '../../targets/target.ui.ts';
 import { buildOverlay } from './buildOverlay.ui.ts';
+import { assertUnchangedByFlux } from './fluxSteps.ts';
 import { movedObjects } from './forcedNamespace.ts';
-import { assertNoPlaceholders, type Needs } from './placeholders.ts';
+import { assertNoPlaceholders } from './placeholders.ts';
 
 /** A manifest, along with its objects in the form that is sent to the API server. */
 export interface OpenManifest {
@@ -19,7 +21,7 @@ export interface OpenManifest {
   readonly document?: vscode.TextDocument;
   readonly manifest: Manifest;
   readonly objects: readonly ManifestObject[];
-  /** True if an object has another namespace than in its file. */
+  /** True if an object has another namespace than kubectl would give it. */
   readonly isMoved: boolean;
   /** Returns whether the user has edited one of its files since they were read. */
   isEdited(): boolean;
@@ -41,7 +43,7 @@ export async function openManifests(
       if (source.type === 'file') return openFile(source, needs);
       const { text, isEdited } = await buildOverlay(source.uri, worker);
       const manifest = parse(text);
-      assertNoPlaceholders(manifest, needs);
+      assertFinal(manifest, source, needs);
       return [{ source, manifest, ...extractObjects(manifest, source), isEdited }];
     };
     const isInSight = sources.length === 1 && source.type === 'file' && !source.isInFolder && !isIndirect;
@@ -69,9 +71,19 @@ async function openFile(source: FileSource, needs: Needs): Promise<readonly Open
   assertNotForKustomize(manifest);
   assertValid(document, manifest);
   if (source.isInFolder && manifest.documents.every(({ root }) => !root || root.type === 'scalar')) return [];
-  assertNoPlaceholders(manifest, needs);
+  assertFinal(manifest, source, needs);
   const isEdited = (): boolean => document.getText() !== manifest.text;
   return [{ source, document, manifest, ...extractObjects(manifest, source), isEdited }];
+}
+
+/** Rejects a manifest that another tool has to complete. */
+function assertFinal(manifest: Manifest, { fluxSteps }: Source, needs: Needs): void {
+  if (needs === 'values')
+    assertUnchangedByFlux(
+      manifest.documents.flatMap(({ objects }) => objects),
+      fluxSteps,
+    );
+  assertNoPlaceholders(manifest, needs);
 }
 
 /** Calls `run`, and prefixes its error message with the file name. */
@@ -87,7 +99,7 @@ async function named<T>(uri: vscode.Uri, run: () => Promise<T>): Promise<T> {
 
 function extractObjects(
   manifest: Manifest,
-  { forcedNamespace }: Source,
+  { forcedNamespace, defaultNamespace }: Source,
 ): Pick<OpenManifest, 'objects' | 'isMoved'> {
   const moved =
     forcedNamespace === undefined
@@ -96,6 +108,8 @@ function extractObjects(
           manifest.documents.flatMap(({ objects }) => objects),
           forcedNamespace,
         );
+  const defaultOf = ({ kind }: KubeObject): string | undefined =>
+    kindNamed(kind)?.namespaced === false ? undefined : defaultNamespace;
   const objects = manifest.documents.flatMap((doc) =>
     doc.objects.map((object) => ({
       // Send documents unchanged. Items of a List have no text of their own.
@@ -107,7 +121,7 @@ function extractObjects(
       apiVersion: object.apiVersion,
       kind: object.kind,
       name: object.name ?? '',
-      namespace: object.namespace ? (forcedNamespace ?? object.namespace) : undefined,
+      namespace: object.namespace ? (forcedNamespace ?? object.namespace) : defaultOf(object),
     })),
   );
   if (objects.length === 0) {
@@ -133,7 +147,10 @@ function extractObjects(
       vscode.l10n.t('Add a name and try again.'),
     );
   }
-  return { objects, isMoved: Boolean(moved?.size) };
+  const getsDefault = manifest.documents.some((doc) =>
+    doc.objects.some((one) => !one.namespace && defaultOf(one)),
+  );
+  return { objects, isMoved: Boolean(moved?.size) || getsDefault };
 }
 
 export function assertValid(document: vscode.TextDocument, manifest: Manifest): void {

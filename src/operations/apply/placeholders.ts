@@ -3,9 +3,7 @@ import { type Placeholder, placeholdersIn, sopsKey } from '../../manifests/schem
 import { scalarsIn } from '../../manifests/yaml/nodes.ts';
 import type { KubeObject, Manifest } from '../../manifests/yaml/parse.ts';
 import { invalidError } from '../../plans/model/errors.ts';
-
-/** What a command reads from its objects. Deleting needs only their kinds, namespaces and names. */
-export type Needs = 'values' | 'names';
+import type { Needs } from '../../targets/target.ui.ts';
 
 const nameFields = new Set(['apiVersion', 'kind', 'metadata', 'metadata.name', 'metadata.namespace']);
 

@@ -26,7 +26,7 @@ export async function deleteManifest(
   ...args: readonly unknown[]
 ): Promise<void> {
   const title = vscode.l10n.t('Delete Manifest Objects');
-  const target = await findTarget(deps, args, { title, changes: true });
+  const target = await findTarget(deps, args, { title, changes: true, needs: 'names' });
   const objects = (await openManifests(target, deps.worker, 'names')).flatMap((manifest) => manifest.objects);
   const { where } = target;
   await deleteObjects(deps, where, { objects, namespace: where.namespace }, { sources: sourcesText(target) });

@@ -50,7 +50,7 @@ export function substituted(file: ManifestFile, variables: Variables | undefined
   };
 }
 
-function allowsSubstitution({ node }: KubeObject): boolean {
+export function allowsSubstitution({ node }: KubeObject): boolean {
   const settings = ['labels', 'annotations'].map((field) =>
     stringAt(node, 'metadata', field, 'kustomize.toolkit.fluxcd.io/substitute'),
   );

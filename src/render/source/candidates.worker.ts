@@ -2,9 +2,8 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { RawObject } from '../../kube/api/types.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
-import { modelOf } from '../../manifests/workspace/repository/model.ts';
+import type { Naming } from '../../manifests/workspace/repository/naming.ts';
 import type { Located } from '../../manifests/workspace/scope.ts';
-import { kustomizationNames } from '../../manifests/yaml/kustomization.ts';
 import { mapsAt, stringAt } from '../../manifests/yaml/nodes.ts';
 import type { BuildOutput } from '../buildOutput.ts';
 import { foldersAround, pathFrom } from '../files.worker.ts';
@@ -21,6 +20,8 @@ export interface Candidate extends Pick<SetSource, 'type'> {
   render(renderer: Renderer): Promise<BuildOutput | ChartOutput | SkippedSource>;
   /** The object to open if nothing can be rendered. It has the exact name of the set or its manager. */
   readonly named?: Located | undefined;
+  /** What Flux or Argo CD do to the names of the output's own objects, which excludes those of charts. */
+  readonly namings?: readonly Naming[];
   /** True for a chart with a values file that the user hasn't selected. */
   readonly isGuess?: boolean | undefined;
 }
@@ -33,32 +34,33 @@ export async function buildCandidates(
   const { name = '', namespace, annotations, labels } = live.metadata ?? {};
   const kinds = manager === undefined ? [] : ['HelmRelease', 'Application', 'HelmChart'];
   const declared = await Promise.all(kinds.map((kind) => repository.objects(kind)));
-  const releaseNamespace = labels?.['helm.toolkit.fluxcd.io/namespace'];
+  const model = await repository.model();
+  const mayBeIn = ({ file, object }: Located, wanted: string | undefined): boolean =>
+    !wanted || model.namespacesOf(file.uri, object.namespace).some((one) => (one ?? wanted) === wanted);
   const releases = declared
     .flat()
     // Argo CD can put the namespace before the name, with an underscore.
     .filter(({ object }) => object.name === manager?.split('_').at(-1))
-    .filter(({ object }) => !releaseNamespace || (object.namespace ?? releaseNamespace) === releaseNamespace);
+    .filter((release) => mayBeIn(release, labels?.['helm.toolkit.fluxcd.io/namespace']));
   // If Helm has installed the set, a plain manifest is only a copy. Kustomize can add a prefix or suffix to
   // names.
   const written = annotations?.['meta.helm.sh/release-name'] ? [] : await repository.objects(live.kind ?? '');
   const sets = written.filter(({ object }) => object.name && name.includes(object.name));
-  const model = modelOf(await repository.filesNamed(...kustomizationNames));
   return [...releases, ...sets].flatMap((located): readonly Candidate[] => {
     const { file, object } = located;
     if (object.kind === live.kind && model.listsAsPatch(file.uri)) return [];
-    const isNamed =
-      object.kind !== live.kind || (object.name === name && (object.namespace ?? namespace) === namespace);
+    const isNamed = object.kind !== live.kind || (object.name === name && mayBeIn(located, namespace));
     const named = isNamed ? located : undefined;
-    const folders = model.outermost(file.uri).map((uri) => dirname(fileURLToPath(uri)));
-    if (folders.length === 0) {
-      const inputs = [fileURLToPath(file.uri)];
-      return [{ type: 'manifest', inputs, named, render: (renderer) => renderer.manifest(file) }];
+    const deployments = model.deploymentsOf(file.uri);
+    if (!deployments.some(({ isKustomization }) => isKustomization)) {
+      const [inputs, namings] = [[fileURLToPath(file.uri)], deployments.map(({ naming }) => naming)];
+      return [{ type: 'manifest', inputs, named, namings, render: (renderer) => renderer.manifest(file) }];
     }
-    return folders.map((folder) => ({
+    return [...Map.groupBy(deployments, ({ folder }) => fileURLToPath(folder))].map(([folder, same]) => ({
       type: 'kustomization',
       inputs: [folder],
       named,
+      namings: same.map(({ naming }) => naming),
       render: (renderer) => renderer.kustomization(folder),
     }));
   });

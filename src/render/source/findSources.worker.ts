@@ -3,6 +3,7 @@ import { hasCode } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import type { Env } from '../../kube/auth/types.ts';
+import { type Naming, renamed, UNCHANGED } from '../../manifests/workspace/repository/naming.ts';
 import { nodeAt, stepsWithin } from '../../manifests/yaml/locate.ts';
 import { type KubeObject, parse } from '../../manifests/yaml/parse.ts';
 import { type Proposal, proposeIn, valueAt } from '../../manifests/yaml/proposal.ts';
@@ -138,9 +139,10 @@ class SourceFinder {
     const matches = (
       objects: readonly KubeObject[],
       place: (object: KubeObject, proposal: Proposal) => ReturnType<Match['place']>,
+      namings: readonly Naming[] = [],
     ) =>
       objects
-        .filter((object) => isSameSet(object, live))
+        .filter((object) => isSameSet(object, namings, live))
         .map((object) => ({
           candidate,
           object,
@@ -150,8 +152,10 @@ class SourceFinder {
     if (!(output instanceof BuildOutput))
       return matches(output.objects, (object, proposal) => this.#inChart(output, object, proposal));
     return output.build.applied.flatMap((applied) => [
-      ...matches(objectsOf(applied.file.manifest), (object, proposal) =>
-        placeInBuild(output, applied, object, proposal),
+      ...matches(
+        objectsOf(applied.file.manifest),
+        (object, proposal) => placeInBuild(output, applied, object, proposal),
+        candidate.namings,
       ),
       ...applied.charts.flatMap((chart) =>
         matches(chart.objects, (object, proposal) =>
@@ -217,10 +221,17 @@ function inDeclaration(
 }
 
 /** The selector is immutable, so a source with another one can't update the set. */
-function isSameSet({ kind, name, namespace, node }: KubeObject, live: RawObject): boolean {
+function isSameSet(
+  { kind, name = '', namespace, node }: KubeObject,
+  namings: readonly Naming[],
+  live: RawObject,
+): boolean {
   const { metadata = {}, spec } = live as RawObject & { readonly spec?: { readonly selector?: unknown } };
-  if (kind !== live.kind || name !== metadata.name) return false;
-  if (namespace !== undefined && namespace !== metadata.namespace) return false;
+  const mayBeLive = (naming: Naming): boolean => {
+    const sent = renamed({ name, namespace: naming.isCertain ? namespace : undefined }, naming);
+    return sent.name === metadata.name && (sent.namespace ?? metadata.namespace) === metadata.namespace;
+  };
+  if (kind !== live.kind || !(namings.length > 0 ? namings : [UNCHANGED]).some(mayBeLive)) return false;
   return isSameJson(valueAt(node, ['spec', 'selector']), spec?.selector);
 }
 

@@ -85,9 +85,10 @@ test("follows an overlay's set in a namespace that isn't selected, without showi
   const states: string[] = [];
   worker.client.on(connectionChanged, ({ watch }) => states.push(watch.type));
   await worker.client.show('sets', true);
-  const db = { kind: 'StatefulSet', namespace: other.name, name: 'db', isOfOverlay: true } as const;
+  const db = { kind: 'StatefulSet', namespace: other.name, name: 'db' } as const;
   worker.client.publish(followSets, [{ ...db, namespace: 'only-in-a-file' }, db]);
   await eventually('its row', () => followed[1]?.row?.ready === 1);
+  assert.equal(followed[1]?.isUnlisted, true);
 
   assert.deepEqual(
     (await worker.all('nodes')).filter(({ type }) => type !== 'node'),

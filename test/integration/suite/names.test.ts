@@ -112,6 +112,40 @@ describe('names of a manifest', () => {
     }
   });
 
+  it("offers the name in a generator's file", async () => {
+    const [root] = vscode.workspace.workspaceFolders ?? [];
+    assert.ok(root);
+    const folder = vscode.Uri.joinPath(root.uri, 'generated');
+    const uriOf = (name: string): vscode.Uri => vscode.Uri.joinPath(folder, name);
+    const files = {
+      'kustomization.yaml': 'resources: [mq.yaml]\nconfigMapGenerator: [{name: a, envs: [worker.env]}]\n',
+      'mq.yaml': 'apiVersion: v1\nkind: Service\nmetadata:\n  name: mq\n',
+      'worker.env': 'TIMEOUT=5\nURL=amqp://mq.gen.svc:80\n',
+      'unused.env': 'URL=amqp://mq.gen.svc:80\n',
+    };
+    for (const [name, text] of Object.entries(files))
+      await vscode.workspace.fs.writeFile(uriOf(name), new TextEncoder().encode(text));
+    try {
+      for (const name of ['kustomization.yaml', 'mq.yaml']) await vscode.window.showTextDocument(uriOf(name));
+      const edit = await vscode.commands.executeCommand<vscode.WorkspaceEdit>(
+        'vscode.executeDocumentRenameProvider',
+        uriOf('mq.yaml'),
+        new vscode.Position(3, 9),
+        'broker',
+      );
+      assert.deepEqual(
+        edit
+          .get(uriOf('worker.env'))
+          .map(({ newText, range: { start } }) => [start.line, start.character, newText]),
+        [[1, 11, 'broker']],
+      );
+      assert.deepEqual(edit.get(uriOf('unused.env')), []);
+    } finally {
+      await closeEditors();
+      await vscode.workspace.fs.delete(folder, { recursive: true });
+    }
+  });
+
   it('ignores other YAML files', async () => {
     const { document } = await openText('services:\n  web:\n    image: mongo\n');
     await assert.rejects(

@@ -84,6 +84,33 @@ test('finds a manifest, but not one for another namespace or with another select
   assert.equal(await found(root, merged(live, { metadata: { name: 'db-2' } }) as RawObject), '');
 });
 
+test('finds a manifest only for the names that Flux or Argo CD give it', async (t) => {
+  const application = {
+    apiVersion: 'argoproj.io/v1alpha1',
+    kind: 'Application',
+    metadata: { name: 'db' },
+    spec: { source: { path: 'plain' }, destination: { namespace: 'finance' } },
+  };
+  const kustomization = {
+    apiVersion: 'kustomize.toolkit.fluxcd.io/v1',
+    kind: 'Kustomization',
+    metadata: { name: 'db' },
+    spec: { path: 'built', targetNamespace: 'shop', namePrefix: 'prod-' },
+  };
+  const root = await temporaryFolder(t, {
+    'plain/db.yaml': toYaml(set),
+    'built/db.yaml': toYaml(inNamespace('other')),
+    'built/kustomization.yaml': 'resources: [db.yaml]',
+    'argo.yaml': toYaml(application),
+    'flux.yaml': toYaml(kustomization),
+  });
+  assert.equal(await found(root, inNamespace('finance')), 'plain/db.yaml at apiVersion');
+  for (const namespace of ['staging', 'other', 'shop'])
+    assert.equal(await found(root, inNamespace(namespace)), '');
+  const renamed = merged(inNamespace('shop'), { metadata: { name: 'prod-db' } }) as RawObject;
+  assert.equal(await found(root, renamed, image()), 'built/db.yaml at db:1');
+});
+
 test('finds a manifest that Git ignores only while it is open', async (t) => {
   const root = await temporaryFolder(t, { '.gitignore': 'demo/\n', 'demo/db.yaml': toYaml(set) });
   const live = inNamespace('shop');

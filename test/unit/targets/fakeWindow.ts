@@ -51,9 +51,13 @@ export function fakeWindow(files: Files, { context = 'prod', stored = {}, ignore
     manifests: () => Promise.resolve(indexed),
     onDidChangeFiles: changed.event,
   });
+  const answers = {
+    [stateRequests.where.method]: { context, server: `https://${context}`, namespace: 'sidebar' },
+    [stateRequests.namespaces.method]: ['prod', 'staging'],
+  };
   const request = ({ method }: { method: string }) =>
-    method === stateRequests.where.method
-      ? Promise.resolve({ context, server: `https://${context}`, namespace: 'sidebar' })
+    method in answers
+      ? Promise.resolve(answers[method])
       : Promise.reject(new Error(`Unexpected request ${method}`));
   return { choices, overlays, worker: { request }, onDidChangeFiles: changed.event };
 }

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { diffScheme, editScheme, logScheme, yamlScheme } from '../../../src/host/contributions.ts';
 import { fake, type Uri, window } from '../../support/fakeVscode.ts';
 import { fakeWindow, type Files, showTab, uriOf } from './fakeWindow.ts';
+import { gitOpsFields } from './gitOpsFields.ts';
 
 const { findTarget } = await import('../../../src/targets/findTarget.ui.ts');
 
@@ -42,11 +43,34 @@ interface Row {
   /** False if no CodeLens shows the chosen overlay. */
   readonly hasLens?: false;
   readonly compares?: true;
+  /** True for _Delete Manifest Objects_. */
+  readonly deletes?: true;
+  /** The result of a merge editor, which is the tab in front. */
+  readonly merging?: string;
   /** The entries of the expected question. The first is chosen. */
   readonly asks?: readonly string[];
   /** The sources and their place, or the refusal. */
   readonly target: string | RegExp;
 }
+
+/** Two rows for each field: one for _Apply_ and _Diff_, and one for _Delete_. */
+const fieldRows = gitOpsFields.flatMap(({ tool, field, text, result }) => {
+  const files = { 'db/a.yaml': set('a'), 'sync.yaml': text };
+  const sent = tool === 'Flux' || field.endsWith('kustomize.namespace') ? ' (moved to shop)' : '';
+  const [applied, refused] = [
+    `file db/a.yaml${sent} → prod/shop`,
+    RegExp(`sets ${RegExp.escape(field)}\\.$`),
+  ];
+  const row = (isRefused: boolean): Row => ({
+    files,
+    front: 'db/a.yaml',
+    target: isRefused ? refused : applied,
+  });
+  return [
+    [`a folder with ${tool}'s ${field}`, row(result !== 'applied')],
+    [`a folder with ${tool}'s ${field}, to delete`, { ...row(result === 'refused'), deletes: true }],
+  ] satisfies [string, Row][];
+});
 
 const table: Readonly<Record<string, Row>> = {
   'a file': { files: { 'a.yaml': set('a') }, front: 'a.yaml', target: 'file a.yaml → prod/sidebar' },
@@ -277,8 +301,100 @@ const table: Readonly<Record<string, Row>> = {
       'apps.yaml': `${argo('a', 'one')}---\n${argo('b', 'two')}`,
     },
     selected: ['a/a.yaml', 'b/b.yaml'],
-    target: /different namespaces: one, two/,
+    target: 'file a/a.yaml,file b/b.yaml (else two) → prod/one',
   },
+  "a plain file that is selected with an Application's": {
+    files: { 'a.yaml': set('a'), 'b/b.yaml': set('b'), 'apps.yaml': argo('b', 'two') },
+    selected: ['a.yaml', 'b/b.yaml'],
+    target: 'file a.yaml (else sidebar),file b/b.yaml → prod/two',
+  },
+  'a folder that one of two clusters changes': {
+    files: { ...base, 'a.yaml': flux('path: base'), 'b.yaml': flux('path: base, images: [{name: a}]') },
+    front: 'base/web.yaml',
+    target: /b\.yaml sets spec\.images/,
+  },
+  'an overlay that Flux changes as part of a list': {
+    files: {
+      ...both,
+      'all/kustomization.yaml': 'resources: [../dev, ../prod]',
+      'sync.yaml': flux('path: all, images: [{name: a}]'),
+    },
+    front: 'dev/kustomization.yaml',
+    target: /sync\.yaml sets spec\.images/,
+  },
+  'an overlay that Flux moves as part of a list': {
+    files: {
+      ...both,
+      'all/kustomization.yaml': 'resources: [../dev, ../prod]',
+      'sync.yaml': flux('path: all, targetNamespace: books'),
+    },
+    front: 'dev/kustomization.yaml',
+    target: 'overlay dev (moved to books) → prod/books',
+  },
+  'a kustomization that Argo CD reads as plain files': {
+    files: { ...base, 'app.yaml': argo('base, directory: {recurse: true}', 'one') },
+    front: 'base/web.yaml',
+    target: /sets spec\.source\.directory/,
+  },
+  'a folder whose Application is patched, whichever namespace the user has chosen': {
+    files: {
+      'db/a.yaml': set('a'),
+      'apps/app.yaml': argo('db', 'staging'),
+      'apps/kustomization.yaml': 'resources: [app.yaml]\npatches: [{path: prod.yaml}]',
+      'apps/prod.yaml': argo('db', 'prod'),
+    },
+    front: 'db/a.yaml',
+    stored: { 'overlays.prod': ['file:///db#?prod'] },
+    deletes: true,
+    target: /A patch in apps\/prod\.yaml may change how Argo CD deploys db/,
+  },
+  'a folder in which a patch of Flux renames an object, to delete': {
+    files: {
+      ...base,
+      'sync.yaml': flux(
+        "path: base, patches: [{target: {name: web}, patch: '[{op: replace, path: /metadata/name}]'}]",
+      ),
+    },
+    front: 'base/web.yaml',
+    deletes: true,
+    target: /sets spec\.patches/,
+  },
+  'a folder in which Argo CD keeps ignored fields': {
+    files: {
+      ...base,
+      'app.yaml': object(
+        'argoproj.io/v1alpha1',
+        'Application',
+        'a',
+        '{source: {path: base}, ignoreDifferences: [{}], syncPolicy: {syncOptions: [RespectIgnoreDifferences=true]}}',
+      ),
+    },
+    front: 'base/web.yaml',
+    target: /sets spec\.ignoreDifferences/,
+  },
+  'a broken JSON manifest': {
+    files: { 'a.json': '{\n "apiVersion": "v1",\n "kind": "ConfigMap"\n "metadata": {}\n}' },
+    front: 'a.json',
+    target: 'file a.json → prod/sidebar',
+  },
+  "a chart's helpers": {
+    files: { ...chart, 'chart/templates/_helpers.tpl': '{{- define "a" -}}a{{- end }}' },
+    front: 'chart/templates/_helpers.tpl',
+    target: /part of a Helm chart/,
+  },
+  'the ancestor in a merge editor': {
+    files: { 'a.yaml': set('a'), 'a_BASE_1.yaml': set('a') },
+    front: 'a_BASE_1.yaml',
+    merging: 'a.yaml',
+    target: /^a\.yaml is open in the merge editor/,
+  },
+  'an overlay whose base is in a merge editor': {
+    files: both,
+    selected: ['dev/patch.yaml'],
+    merging: 'base/web.yaml',
+    target: /base\/web\.yaml is open in the merge editor/,
+  },
+  ...Object.fromEntries(fieldRows),
 };
 
 const compared = {
@@ -291,21 +407,29 @@ async function targetOf(row: Row): Promise<string> {
   const deps = fakeWindow({ 'open.yaml': set('open'), ...row.files }, row);
   const front = [row.front ?? []].flat();
   showTab(front, ['open.yaml']);
+  if (row.merging) {
+    const activeTab = { input: { result: uriOf(row.merging) } };
+    Object.assign(window.tabGroups, { activeTabGroup: { activeTab }, all: [{ tabs: [activeTab] }] });
+  }
   const document = { uri: uriOf(front[0] ?? '') } as never;
   const use = await deps.overlays.useOf(uriOf(front[0] ?? '') as never);
   if (row.hasLens !== false && use.type === 'deployed' && use.chosen)
     deps.overlays.shownIn.set(document, use.chosen.id);
   window.visibleTextEditors = [{ document }];
   const selected = row.selected?.map(uriOf);
-  const command = { title: 'Apply Manifest', changes: !row.compares };
+  const command = {
+    title: 'Apply Manifest',
+    changes: !row.compares,
+    needs: row.deletes && ('names' as const),
+  };
   const { sources, where } = await findTarget(
     { ...deps, differences } as never,
     [selected?.[0], selected],
     command,
   );
   const names = sources.map(
-    ({ type, uri, forcedNamespace }) =>
-      `${type} ${uri.path.slice(1)}${forcedNamespace ? ` (moved to ${forcedNamespace})` : ''}`,
+    ({ type, uri, forcedNamespace: forced, defaultNamespace: own }) =>
+      `${type} ${uri.path.slice(1)}${forced ? ` (moved to ${forced})` : ''}${own ? ` (else ${own})` : ''}`,
   );
   return `${names.join()} → ${where.context}/${where.namespace}`;
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Emitter } from '../../../src/base/emitter.ts';
 import { renderRequests } from '../../../src/render/protocol.ts';
-import { type Uri, workspace } from '../../support/fakeVscode.ts';
+import { fake, type Uri, window, workspace } from '../../support/fakeVscode.ts';
 import { fakeWindow, type Files, uriOf } from './fakeWindow.ts';
 
 const { SetTargets } = await import('../../../src/targets/setTargets.ui.ts');
@@ -40,6 +40,7 @@ function open(files: Files, names: string[] = [], running = true) {
   });
   return {
     targets,
+    overlays: deps.overlays,
     change: (path: string) => onDisk.fire(uriOf(path)),
     shown: async (): Promise<string | undefined> => {
       const use = await deps.overlays.useOf(file);
@@ -75,4 +76,30 @@ test("CodeLenses and their commands use an Application's namespace", async () =>
     const { manifest } = await targets.resolve({ file, manifest: written });
     assert.deepEqual(manifest, { ...written, namespace: 'audit' });
   }
+});
+
+test("asks for a patched Application's namespace, and keeps the answer while a CodeLens shows it", async () => {
+  const { shown, targets, overlays } = open({
+    ...web,
+    'argo/app.yaml':
+      'apiVersion: argoproj.io/v1alpha1\nkind: Application\nspec: {source: {path: app}, destination: {namespace: staging}}',
+    'argo/kustomization.yaml': 'resources: [app.yaml]\npatches: [{target: {kind: Application}, patch: "[]"}]',
+  });
+  const resolved = async (...answers: string[]) => {
+    fake.answers = answers;
+    return (await targets.resolve({ file, manifest: written })).manifest.namespace;
+  };
+  assert.equal(await shown(), undefined);
+  await assert.rejects(resolved(), { code: 'cancelled' });
+  assert.equal(await resolved('prod'), 'prod');
+  assert.equal(await shown(), 'prod/web');
+  assert.equal(await resolved('staging'), 'staging');
+  assert.equal(await shown(), 'staging/web');
+
+  const document = { uri: file } as never;
+  window.visibleTextEditors = [{ document }];
+  overlays.shownIn.set(document, 'file:///app#?staging');
+  assert.equal(await resolved(), 'staging');
+  const elsewhere = await overlays.useOf(file, 'dev');
+  assert.equal(elsewhere.type === 'deployed' && elsewhere.chosen?.naming.isCertain, false);
 });

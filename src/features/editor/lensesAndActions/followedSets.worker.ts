@@ -2,11 +2,12 @@ import { type Disposable, DisposableStore } from '../../../base/disposable.ts';
 import { pendingWork } from '../../../base/pendingWork.ts';
 import { DeadlineTimer, Throttle } from '../../../base/timers.ts';
 import { setKinds } from '../../../state/objects/refs.ts';
+import type { SetInManifest } from '../../../state/protocol.ts';
 import type { Session } from '../../../state/session/session.ts';
 import { setRow } from '../../../views/rows/setRows.ts';
 import type { ViewServices } from '../../../views/services.ts';
-import { OverlayNamespaces } from './overlayNamespaces.worker.ts';
-import { type FollowedSet, followedSetsChanged, followSets, type WantedSet } from './protocol.ts';
+import { FurtherNamespaces } from './furtherNamespaces.worker.ts';
+import { type FollowedSet, followedSetsChanged, followSets } from './protocol.ts';
 
 /** The interval (ms) between messages. */
 const INTERVAL = 100;
@@ -24,8 +25,8 @@ class FollowedSets extends DisposableStore {
   readonly #deps: ViewServices;
   readonly #update: Throttle;
   readonly #deadline: DeadlineTimer;
-  readonly #overlayNamespaces: OverlayNamespaces;
-  #sets: readonly WantedSet[] = [];
+  readonly #further: FurtherNamespaces;
+  #sets: readonly SetInManifest[] = [];
   #sent = '[]';
   #watched: { readonly session: Session; readonly subscription: Disposable } | undefined;
 
@@ -35,7 +36,7 @@ class FollowedSets extends DisposableStore {
     this.#update = this.add(new Throttle(pendingWork.trackTimers(deps.clock), INTERVAL, () => this.#send()));
     this.#deadline = this.add(new DeadlineTimer(deps.clock, () => this.#update.request()));
     const expectChange = (at: number): void => this.#deadline.request(at);
-    this.#overlayNamespaces = new OverlayNamespaces({ clock: deps.clock, expectChange });
+    this.#further = new FurtherNamespaces({ clock: deps.clock, expectChange });
     const ask = (): void => {
       if (this.#sets.length > 0) this.#update.request();
     };
@@ -44,7 +45,7 @@ class FollowedSets extends DisposableStore {
     this.add({ dispose: () => this.#watched?.subscription.dispose() });
   }
 
-  follow(sets: readonly WantedSet[]): void {
+  follow(sets: readonly SetInManifest[]): void {
     this.#sets = sets;
     this.#deps.sessions.setFollowed(sets.length > 0);
     this.#sent = '';
@@ -63,15 +64,15 @@ class FollowedSets extends DisposableStore {
     this.#deps.router.notify(followedSetsChanged, found);
   }
 
-  /** Returns the namespaces of overlays that the user hasn't selected, but can read. */
+  /** Returns the namespaces of the sets that the user hasn't selected, but can read. */
   #furtherNamespaces(session: Session): readonly string[] {
-    return this.#sets.flatMap(({ isOfOverlay, namespace, kind }) => {
-      if (!isOfOverlay || namespace === undefined || isShown(session, namespace)) return [];
-      return this.#overlayNamespaces.isReadable(session, namespace, kind) ? namespace : [];
+    return this.#sets.flatMap(({ namespace, kind }) => {
+      if (namespace === undefined || isShown(session, namespace)) return [];
+      return this.#further.isReadable(session, namespace, kind) ? namespace : [];
     });
   }
 
-  #find(wanted: WantedSet, session: Session | undefined, further: readonly string[]): FollowedSet {
+  #find(wanted: SetInManifest, session: Session | undefined, further: readonly string[]): FollowedSet {
     // Don't show outdated rows.
     if (session?.state.watch.type !== 'live') return { set: wanted };
     const namespace = wanted.namespace ?? this.#deps.sessions.defaultNamespace(session);
@@ -80,7 +81,8 @@ class FollowedSets extends DisposableStore {
     const set = session.store.setNamed(wanted.kind, namespace, wanted.name);
     if (!set) return { set: wanted };
     const expectChange = (at: number): void => this.#deadline.request(at);
-    return { set: wanted, row: setRow(set, { ...this.#deps.rows.of(session).sources, expectChange }) };
+    const row = setRow(set, { ...this.#deps.rows.of(session).sources, expectChange });
+    return isShown(session, namespace) ? { set: wanted, row } : { set: wanted, row, isUnlisted: true };
   }
 
   #watch(session: Session | undefined): void {

@@ -6,7 +6,7 @@ import type { WorkerClient } from '../../../host/workerClient.ts';
 import type { PlacementPreview } from '../../../state/objects/lookups.ts';
 import type { SetInManifest } from '../../../state/protocol.ts';
 import type { FileUse } from '../../../targets/fileUse.ui.ts';
-import { deployedName } from '../../../targets/names.ui.ts';
+import { deployedName, differenceText } from '../../../targets/names.ui.ts';
 import type { Overlays } from '../../../targets/overlays.ui.ts';
 import type { SetTargets } from '../../../targets/setTargets.ui.ts';
 import type { Documents } from '../documents.ui.ts';
@@ -14,7 +14,7 @@ import type { RenderingsLoader } from '../render/register.ui.ts';
 import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
 import { chartLenses, templateSets } from './chartLenses.ui.ts';
 import { podSpecOf, type SetLens } from './placementLens.ts';
-import { type FollowedSet, followedSetsChanged, followSets, type WantedSet } from './protocol.ts';
+import { type FollowedSet, followedSetsChanged, followSets } from './protocol.ts';
 import { createSetLenses, fileLenses, overlayLens, setsIn, type SetWithLenses } from './setLenses.ui.ts';
 
 /** How long (ms) CodeLenses wait to find out which nodes a DaemonSet would run on. */
@@ -47,7 +47,7 @@ export class SetLenses extends DisposableStore {
   /** As of each document's last request for CodeLenses. */
   readonly #uses = new WeakMap<vscode.TextDocument, FileUse>();
   #following = '[]';
-  #rows = new Map<string, FollowedSet['row']>();
+  #followed = new Map<string, FollowedSet>();
 
   constructor(deps: SetLensesDeps) {
     super();
@@ -80,14 +80,23 @@ export class SetLenses extends DisposableStore {
     const ofFile = [
       ...(hasSets ? fileLenses(commands, document.uri, live) : []),
       ...(showsOverlay
-        ? [overlayLens(document.uri, chosen && { name: deployedName(chosen), tool: chosen.tool })]
+        ? [
+            overlayLens(
+              document.uri,
+              chosen && {
+                name: deployedName(chosen),
+                tool: chosen.tool,
+                doubt: chosen.asksNamespace ? differenceText(chosen) : undefined,
+              },
+            ),
+          ]
         : []),
     ];
     return [
       ...ofFile.map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),
       ...sets.flatMap((set, i) => {
         const at = document.positionAt(set.offset);
-        const facts = { row: this.#rows.get(keyOf(set.target)), placementPreview: previews[i], live };
+        const facts = { ...this.#followed.get(keyOf(set.target)), placementPreview: previews[i], live };
         return createSetLenses(commands, set, facts).map((lens) => toCodeLens(lens, at));
       }),
     ];
@@ -115,8 +124,10 @@ export class SetLenses extends DisposableStore {
     return [
       ...chartLenses(document.uri, all, isInChart).map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),
       ...templateSets(document.uri, all[0]).flatMap((set) => {
-        const row = this.#rows.get(keyOf(set.target));
-        const lenses = row ? createSetLenses(commands, set, { row, live: cluster.live }) : [];
+        const followed = this.#followed.get(keyOf(set.target));
+        const lenses = followed?.row
+          ? createSetLenses(commands, set, { ...followed, live: cluster.live })
+          : [];
         return lenses.map((lens) => toCodeLens(lens, document.positionAt(set.offset)));
       }),
     ];
@@ -129,13 +140,12 @@ export class SetLenses extends DisposableStore {
   }
 
   follow(): void {
-    const named = new Map<string, WantedSet>();
+    const named = new Map<string, SetInManifest>();
     for (const { document } of vscode.window.visibleTextEditors) {
       if (!this.#deps.isEnabled(document)) continue;
       const [rendering] = this.#deps.renderings.loaded?.of(document.uri) ?? [];
       for (const { target } of templateSets(document.uri, rendering)) named.set(keyOf(target), target);
-      for (const { target, overlay } of this.#targetsIn(document))
-        named.set(keyOf(target), overlay ? { ...target, isOfOverlay: true } : target);
+      for (const { target } of this.#targetsIn(document)) named.set(keyOf(target), target);
     }
     const following = JSON.stringify([...named.values()]);
     if (following === this.#following) return;
@@ -144,7 +154,7 @@ export class SetLenses extends DisposableStore {
   }
 
   #update(sets: readonly FollowedSet[]): void {
-    this.#rows = new Map(sets.map(({ set, row }) => [keyOf(set), row]));
+    this.#followed = new Map(sets.map((followed) => [keyOf(followed.set), followed]));
     this.#deps.changed();
   }
 }

@@ -16,6 +16,8 @@ export interface SetWithLenses extends SetInText {
 }
 
 export interface SetFacts extends SetCommandState {
+  /** True if the Sets view lacks the row. */
+  readonly isUnlisted?: boolean;
   /** The nodes on which the DaemonSet in the editor would run. */
   readonly placementPreview?: PlacementPreview | undefined;
 }
@@ -49,16 +51,19 @@ export function fileLenses(
   );
 }
 
-/** @param chosen the chosen deployment, if any */
+/** @param chosen the chosen deployment, if any. `doubt` says why its namespace is unknown */
 export function overlayLens(
   file: unknown,
-  chosen?: { readonly name: string; readonly tool: string | undefined },
+  chosen?: { readonly name: string; readonly tool: string | undefined; readonly doubt?: string | undefined },
 ): SetLens {
   return {
     title: chosen
       ? `${chosen.tool ?? l10n.t('Overlay')}: ${withoutIcons(chosen.name)}`
       : l10n.t('Select Overlay…'),
-    tooltip: l10n.t("Select the overlay that this file's commands act on"),
+    tooltip:
+      chosen?.doubt === undefined
+        ? l10n.t("Select the overlay that this file's commands act on")
+        : l10n.t("{0} Select the namespace that this file's commands act on.", visible(chosen.doubt)),
     command: 'kubesets.selectOverlay',
     arguments: [file],
   };
@@ -66,8 +71,8 @@ export function overlayLens(
 
 /** Returns a set's most useful commands, its state, and its nodes if the manifest would change them. */
 export function createSetLenses(commands: Commands, set: SetWithLenses, facts: SetFacts): readonly SetLens[] {
-  const { row, placementPreview } = facts;
-  const origin = { isOfOverlay: set.overlay !== undefined, isAssumed: !set.target.namespace };
+  const { row, placementPreview, isUnlisted = false } = facts;
+  const origin = { isOutOfSight: set.overlay !== undefined || isUnlisted, isAssumed: !set.target.namespace };
   const state = row ? [stateLens(row, origin)] : [];
   // Commands wouldn't show which of the sets they are for.
   if (set.overlay?.hasSiblings) return state;
@@ -92,7 +97,7 @@ export function createSetLenses(commands: Commands, set: SetWithLenses, facts: S
   const actions = [...lenses, ...(row ? [moreLens(row)] : [])];
   return [
     // A narrow editor cuts off the last lenses, but the user must see which set the commands are for.
-    ...(origin.isOfOverlay || origin.isAssumed ? [...state, ...actions] : [...actions, ...state]),
+    ...(origin.isOutOfSight || origin.isAssumed ? [...state, ...actions] : [...actions, ...state]),
     ...(isChanged ? [placementLens(set.target.name, placementPreview)] : []),
   ];
 }
@@ -109,19 +114,19 @@ function moreLens(row: SetRow): SetLens {
 /** The file doesn't show the name and namespace of an overlay's set, and the Sets view may lack its row. */
 function stateLens(
   row: SetRow,
-  { isOfOverlay, isAssumed }: Readonly<Record<'isOfOverlay' | 'isAssumed', boolean>>,
+  { isOutOfSight, isAssumed }: Readonly<Record<'isOutOfSight' | 'isAssumed', boolean>>,
 ): SetLens {
   const { icon, tooltip } = present(row);
   const needsAttention = rowCause(row) !== undefined;
   const { name, namespace } = row.set;
   const place = isAssumed ? l10n.t('{0} (assumed)', namespace) : namespace;
   const text =
-    isOfOverlay || isAssumed ? l10n.t('{0} in {1}: {2}', name, place, readyText(row)) : readyText(row);
+    isOutOfSight || isAssumed ? l10n.t('{0} in {1}: {2}', name, place, readyText(row)) : readyText(row);
   return {
     title: needsAttention ? `$(${icon})\u00a0${text}` : text,
     tooltip: [...tooltip, l10n.t('Context {0}', visible(row.set.context))].join('\n'),
-    command: isOfOverlay ? 'kubesets.showDetails' : 'kubesets.revealSet',
-    arguments: [isOfOverlay ? { row } : row.set],
+    command: isOutOfSight ? 'kubesets.showDetails' : 'kubesets.revealSet',
+    arguments: [isOutOfSight ? { row } : row.set],
   };
 }
 

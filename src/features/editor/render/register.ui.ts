@@ -11,9 +11,6 @@ import { needsRendering } from '../../../render/gitops/releaseKinds.ts';
 import { findChartFolder, hasChartValues, isValuesFile } from '../../../targets/chartFiles.ui.ts';
 import type { Renderings, RenderingsDeps } from './renderings.ui.ts';
 
-/** The objects that Flux finds by name, wherever they are. */
-const SHARED_OBJECT = /^apiVersion: (?:source|kustomize)\.toolkit\.fluxcd\.io\/|^kind: ConfigMap/m;
-
 export interface RenderingsLoader extends Disposable {
   readonly loaded: Renderings | undefined;
   readonly onDidChange: Event<void>;
@@ -52,11 +49,11 @@ export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): Rende
       (isKustomization(other) || /valueFiles|apiVersion: builtin/.test(text)) && text.includes(name);
     return [...workspace.files].some(mayUse);
   };
-  const follow = async (document: vscode.TextDocument, isSaved: boolean): Promise<void> => {
+  const follow = async (document: vscode.TextDocument): Promise<void> => {
     if (!vscode.workspace.isTrusted || document.uri.scheme !== 'file') return;
     try {
-      if (isSaved) loaded?.changed(document.uri, SHARED_OBJECT.test(documents.get(document)?.text ?? ''));
-      if (deps.linter.options(document.uri) && (await mayBeSource(document)))
+      const isFollowed = Boolean(loaded?.of(document.uri).length);
+      if (isFollowed || (deps.linter.options(document.uri) && (await mayBeSource(document))))
         await (await load()).follow(document);
     } catch (error) {
       log.error(`Can't render ${document.uri.path}: ${logText(error)}`);
@@ -64,14 +61,13 @@ export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): Rende
   };
   const followVisible = (): void => {
     if (worker.running)
-      for (const { document } of vscode.window.visibleTextEditors)
-        void pendingWork.track(follow(document, false));
+      for (const { document } of vscode.window.visibleTextEditors) void pendingWork.track(follow(document));
   };
-  store.add(
-    vscode.workspace.onDidSaveTextDocument((document) => void pendingWork.track(follow(document, true))),
-  );
+  store.add(vscode.workspace.onDidSaveTextDocument((document) => void pendingWork.track(follow(document))));
   store.add(vscode.window.onDidChangeVisibleTextEditors(followVisible));
   store.add(cluster.onDidChange(followVisible));
+  // Other overlays may use a file by now.
+  store.add(workspace.onDidChange(followVisible));
   const updatePalette = (): void => void pendingWork.track(setContextKeys(deps, loaded));
   store.add(vscode.window.onDidChangeActiveTextEditor(updatePalette));
   store.add(vscode.workspace.onDidSaveTextDocument(updatePalette));

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { hasCode, UserError } from '../../../base/errors.ts';
+import { memo } from '../../../base/memo.ts';
 import { pendingWork } from '../../../base/pendingWork.ts';
 import type { Clock } from '../../../base/timers.ts';
 import { ifFound } from '../../../host/files.ts';
@@ -7,6 +8,7 @@ import type { LiveCluster } from '../../../host/liveCluster.ts';
 import { workspacePaths } from '../../../host/trust.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import { newestVersion, versionText } from '../../../manifests/schema/versions.ts';
+import { foldersAbove } from '../../../manifests/workspace/repository/uris.ts';
 import type { Release, RemoteChart } from '../../../render/protocol.ts';
 import type { OutputSource } from '../../../targets/outputUri.ui.ts';
 import type { Linter } from '../diagnostics/linter.ui.ts';
@@ -317,17 +319,32 @@ function chosenRelease(
   return more.length === 0 ? only : undefined;
 }
 
-/** The sources are unknown at first and after an error, so any YAML file may be one. */
+/** The sources are unknown at first and after an error, so any file or folder may be one. */
 export function usesFile(rendering: Rendering, file: vscode.Uri): boolean {
-  const { input, output } = rendering;
-  const isOutside = !file.path.startsWith(`${input.uri.path}/`);
-  return isInputOf(rendering, file) || (!output && isOutside && /\.ya?ml$/.test(file.path));
+  const { output } = rendering;
+  const mayBeMissing =
+    (!output || output.error !== undefined) && /\/[^./]+$|\.(?:ya?ml|json|env)$/.test(file.path);
+  return isInputOf(rendering, file) || (mayBeMissing && !/\/(?:\.git|node_modules)\//.test(file.path));
 }
 
-/** Hidden folders belong to tools such as Git. */
-export function isInputOf({ input: { uri, values }, output }: Rendering, file: vscode.Uri): boolean {
-  if (file.path.startsWith(`${uri.path}/`))
-    return !/\/(?:\.[^/]*|node_modules)\//.test(file.path.slice(uri.path.length));
-  const sources = output?.sources.map((source) => vscode.Uri.parse(source)) ?? [];
-  return [uri, ...values, ...sources].some((source) => source.fsPath === file.fsPath);
+/** Returns the folder or file of a rendering, and the files that it has read. */
+export function inputsOf({ input: { uri, values }, output }: Rendering): readonly vscode.Uri[] {
+  return [uri, ...values, ...(output?.sources.map((source) => vscode.Uri.parse(source)) ?? [])];
+}
+
+/** An installation can change thousands of files at once, so each is looked up in a set. */
+const inputPlaces = new WeakMap<object, ReadonlySet<string>>();
+
+/** Hidden folders belong to tools such as Git. A watcher can report a folder in place of its files. */
+export function isInputOf(rendering: Rendering, file: vscode.Uri): boolean {
+  const { path } = rendering.input.uri;
+  if (file.path.startsWith(`${path}/`))
+    return !/\/(?:\.[^/]*|node_modules)\//.test(file.path.slice(path.length));
+  const withFolders = (): ReadonlySet<string> =>
+    new Set(
+      inputsOf(rendering)
+        .map(String)
+        .flatMap((uri) => [uri, ...foldersAbove(uri)]),
+    );
+  return memo(inputPlaces, rendering.output ?? rendering.input, withFolders).has(String(file));
 }

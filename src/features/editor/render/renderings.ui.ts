@@ -23,6 +23,7 @@ import type { LiveFacts } from '../diagnostics/liveFacts.ui.ts';
 import type { Status } from '../diagnostics/statusText.ts';
 import type { Documents } from '../documents.ui.ts';
 import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
+import { InputWatcher } from './inputWatcher.ui.ts';
 import { outputRequests } from './protocol.ts';
 import { RenderedDiagnostics } from './renderedDiagnostics.ui.ts';
 import { renderedStatus } from './renderedStatus.ui.ts';
@@ -57,7 +58,6 @@ export interface RenderingsDeps {
 
 interface Entry {
   readonly rendering: Rendering;
-  readonly store: DisposableStore;
   /** The files that have changed during the delay. */
   readonly changed: vscode.Uri[];
   delay?: Disposable;
@@ -70,11 +70,15 @@ export class Renderings extends DisposableStore {
   /** The keys of the renderings that each open document needs, by its URI. */
   readonly #followed = new Map<string, readonly string[]>();
   readonly #entries = new Map<string, Entry>();
+  readonly #watcher: InputWatcher;
   #poll: Disposable | undefined;
 
   constructor(deps: RenderingsDeps) {
     super();
     this.#deps = deps;
+    this.#watcher = this.add(
+      new InputWatcher(deps.workspace, (file, isShared) => this.#changed(file, isShared)),
+    );
     const cluster = (): string => [deps.cluster.live?.context, deps.cluster.live?.server].join(' ');
     let connected = cluster();
     this.add(
@@ -133,11 +137,7 @@ export class Renderings extends DisposableStore {
     await Promise.all(followed.map((document) => this.follow(document)));
   }
 
-  /**
-   * Called when a file has changed on disk.
-   * @param isShared true if builds may refer to its objects by name, as to Flux's sources and variables
-   */
-  changed(file: vscode.Uri, isShared = false): void {
+  #changed(file: vscode.Uri, isShared: boolean): void {
     for (const entry of this.#entries.values()) {
       const isAffected = isShared && entry.rendering.input.type !== 'chart';
       const isUsed = usesFile(entry.rendering, file);
@@ -224,30 +224,20 @@ export class Renderings extends DisposableStore {
   }
 
   #keepOnly(needed: ReadonlySet<string>): void {
-    for (const [key, { store, delay }] of this.#entries) {
+    for (const [key, { rendering, delay }] of this.#entries) {
       if (needed.has(key)) continue;
       delay?.dispose();
-      store.dispose();
+      rendering.dispose();
       this.#entries.delete(key);
     }
     this.#schedulePoll();
   }
 
   #start(input: RenderInput): Entry {
-    const store = new DisposableStore();
     const failed = (error: unknown): void => void this.#report(error, input);
-    const rendering = store.add(new Rendering(input, { ...this.#deps, changed: () => this.#show(), failed }));
-    // Git and `helm dependency build` change files without an editor.
-    const watcher = vscode.workspace.createFileSystemWatcher(
-      input.type === 'file'
-        ? new vscode.RelativePattern(vscode.Uri.joinPath(input.uri, '..'), '*')
-        : new vscode.RelativePattern(input.uri, '**'),
-    );
-    for (const event of [watcher.onDidChange, watcher.onDidCreate, watcher.onDidDelete])
-      store.add(event((uri) => this.changed(uri)));
-    store.add(watcher);
+    const rendering = new Rendering(input, { ...this.#deps, changed: () => this.#show(), failed });
     rendering.update();
-    return { rendering, store, changed: [] };
+    return { rendering, changed: [] };
   }
 
   #schedulePoll(): void {
@@ -260,6 +250,7 @@ export class Renderings extends DisposableStore {
   }
 
   #show(): void {
+    this.#watcher.watch(this.#all);
     this.#diagnostics.show(this.#all);
     const verdicts = new Map<string, BuildResults[]>();
     for (const [uri, verdict] of this.#all.flatMap(({ report }) => report.verdicts))

@@ -1,11 +1,17 @@
 import { isKustomization } from '../../yaml/kustomization.ts';
-import type { Applier, Appliers } from './appliers.ts';
+import { mapAt } from '../../yaml/nodes.ts';
+import type { Appliers } from './appliers.ts';
+import { type Applier, type Difference, gravest } from './gitOps.ts';
 import type { Graph } from './graph.ts';
 import { changesNothing, isBuildable, type Layer } from './layer.ts';
 import { type Naming, UNCHANGED } from './naming.ts';
 import { folderOf, keyOf } from './uris.ts';
 
 // Decides which kustomizations are meant to reach a cluster, and which are merely parts of those.
+
+const FLUX_STEPS = ['postBuild', 'decryption'] as const;
+
+export type FluxStep = (typeof FLUX_STEPS)[number];
 
 /** An overlay, or a folder that Flux or Argo CD deploys. */
 export interface Deployment {
@@ -16,8 +22,10 @@ export interface Deployment {
   readonly tool: Applier['tool'] | undefined;
   /** What that tool does to the folder's objects. */
   readonly naming: Naming;
-  /** The URI of that tool's file, if it is invalid YAML. */
-  readonly brokenFile?: string | undefined;
+  /** Why that tool may send other objects than the folder has. */
+  readonly difference?: Difference | undefined;
+  /** The steps of Flux that change only some objects: those with variables, and encrypted ones. */
+  readonly steps: readonly FluxStep[];
 }
 
 export interface Structure {
@@ -25,20 +33,52 @@ export interface Structure {
   readonly appliers: Appliers;
 }
 
-/** Returns one deployment for each different thing that the appliers of a folder do. */
-export function deploymentsAt({ appliers }: Structure, uri: string, layer?: Layer): readonly Deployment[] {
-  const found = appliers.of(uri);
+/** Returns one deployment for each different thing that the appliers of a folder do to its names. */
+export function deploymentsAt(structure: Structure, uri: string, layer?: Layer): readonly Deployment[] {
+  const found = structure.appliers.of(uri);
   const folder = layer ? folderOf(uri) : found?.folder;
   if (folder === undefined) return [];
+  const uses =
+    found?.appliers.map((applier) => ({ applier, naming: namingOver(layer, applier) })) ??
+    usesThroughOthers(structure, layer);
   const common = { folder, isKustomization: layer !== undefined };
-  if (!found) return [{ ...common, tool: undefined, naming: UNCHANGED }];
-  const all = found.appliers.map((applier) => ({
+  if (uses.length === 0) return [{ ...common, tool: undefined, naming: UNCHANGED, steps: [] }];
+  // Appliers with the same names may be for different clusters, and each of these may be the one in use.
+  return [...Map.groupBy(uses, ({ naming }) => JSON.stringify(naming))].map(([, same]) => ({
     ...common,
-    tool: applier.tool,
-    brokenFile: applier.object ? undefined : applier.file.uri,
-    naming: namingOver(layer, applier),
+    tool: same[0]?.applier.tool,
+    naming: same[0]?.naming ?? UNCHANGED,
+    difference: gravest(
+      same.flatMap(({ applier }) => [applier.difference, layer && skipsKustomize(applier)]),
+    ),
+    steps: FLUX_STEPS.filter((step) => same.some(({ applier }) => mapAt(applier.spec, step)?.entries.length)),
   }));
-  return [...new Map(all.map((one) => [JSON.stringify(one.naming), one])).values()];
+}
+
+function skipsKustomize({ directoryField: field, file }: Applier): Difference | undefined {
+  return field === undefined ? undefined : { type: 'field', field, effect: 'names', file: file.uri };
+}
+
+/**
+ * Returns the appliers that deploy a kustomization as a part of others. They decide about its names only if
+ * those others merely collect it: an overlay of it is a deployment of its own.
+ */
+function usesThroughOthers(
+  structure: Structure,
+  layer: Layer | undefined,
+): readonly { readonly applier: Applier; readonly naming: Naming }[] {
+  if (!layer) return [];
+  const { graph, appliers } = structure;
+  const collectors = new Set(graph.above([layer], changesNothing));
+  return graph
+    .above([layer])
+    .filter((above) => isApplied(structure, above))
+    .flatMap((above) =>
+      (appliers.of(above.uri)?.appliers ?? []).map((applier) => ({
+        applier,
+        naming: collectors.has(above) || !applier.naming.isCertain ? applier.naming : UNCHANGED,
+      })),
+    );
 }
 
 /** Both tools write their prefix and suffix into the kustomization, over those that it has. */

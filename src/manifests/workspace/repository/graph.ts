@@ -33,6 +33,7 @@ const MAX_PASSES = 200;
 
 /** Which kustomizations list which files, and include each other. Remote and unknown bases are left out. */
 export class Graph {
+  readonly layers: readonly Layer[];
   readonly unreadable: readonly Layer[];
   /** By their own URI, and by that of their folder. */
   readonly #byUri = new Map<string, Layer>();
@@ -44,6 +45,7 @@ export class Graph {
   #maxArrivals = 1000;
 
   constructor(layers: readonly Layer[]) {
+    this.layers = layers;
     this.unreadable = layers.filter(({ mayHideBases }) => mayHideBases);
     for (const layer of layers) {
       this.#byUri.set(keyOf(layer.uri), layer);

@@ -77,7 +77,7 @@ function readLayer({ uri, manifest }: ManifestFile, node: YamlNode | undefined):
         .flatMap((path) => uriOfPath(path, uri) ?? []),
       ...files('generators', 'transformers', 'replacements', 'configurations'),
     ],
-    patches: items('patchesStrategicMerge', 'patches').map((item) => patchAt(item, uri)),
+    patches: patchesIn(node, uri, ['patchesStrategicMerge', 'patches']),
     naming: {
       ...UNCHANGED,
       namespace: stringAt(node, 'namespace') || undefined,
@@ -85,8 +85,17 @@ function readLayer({ uri, manifest }: ManifestFile, node: YamlNode | undefined):
       suffix: stringAt(node, 'nameSuffix') ?? '',
       isCertain: isReadable && !manifest.templated && !items('replacements').some(mayReplaceName),
     },
-    latePatches: items('patchesJson6902').map((item) => patchAt(item, uri)),
+    latePatches: patchesIn(node, uri, ['patchesJson6902']),
   };
+}
+
+/** Reads the patches of a kustomization, or of an object with the same fields. */
+export function patchesIn(
+  node: YamlNode | undefined,
+  from: string,
+  keys: readonly string[] = ['patchesStrategicMerge', 'patches', 'patchesJson6902'],
+): readonly Patch[] {
+  return keys.flatMap((key) => seqAt(node, key)?.items ?? []).map(({ value }) => patchAt(value, from));
 }
 
 function generatorPaths(node: YamlNode | undefined): readonly string[] {

@@ -1,8 +1,11 @@
 import { memo } from '../../../base/memo.ts';
+import { isKustomization } from '../../yaml/kustomization.ts';
 import { mapsAt, stringAt } from '../../yaml/nodes.ts';
 import type { Manifest } from '../../yaml/parse.ts';
 import type { ManifestFile } from '../file.ts';
-import { Appliers, GITOPS_GROUPS, hasGitOps } from './appliers.ts';
+import { Appliers } from './appliers.ts';
+import { GITOPS_GROUPS, hasGitOps } from './gitOps.ts';
+import { isArgoOverride, isTellingPatch } from './gitOpsPatches.ts';
 import { type Deployment, deploymentsAt, isApplied, overlaysOf, type Structure } from './deployments.ts';
 import { Graph, type Listing } from './graph.ts';
 import {
@@ -41,8 +44,10 @@ export class RepositoryModel implements Structure {
   constructor(files: readonly ManifestFile[], uris: readonly string[]) {
     const manifests = new Map(files.map(({ uri, manifest }) => [keyOf(uri), manifest]));
     const layers = files.flatMap((file) => layerIn(file) ?? []);
-    this.graph = new Graph(layers.map((layer) => withPlugins(layer, (uri) => manifests.get(keyOf(uri)))));
-    this.appliers = new Appliers(files, uris);
+    const manifestAt = (uri: string): Manifest | undefined => manifests.get(keyOf(uri));
+    this.graph = new Graph(layers.map((layer) => withPlugins(layer, manifestAt)));
+    const whole = files.filter(({ uri }) => !this.listsAsPatch(uri));
+    this.appliers = new Appliers(whole, uris, { graph: this.graph, manifestAt });
     for (const { node } of layers)
       for (const key of ['configMapGenerator', 'secretGenerator'])
         for (const { map } of mapsAt(node, key)) this.generated.add(`${key}/${stringAt(map, 'name')}`);
@@ -81,13 +86,6 @@ export class RepositoryModel implements Structure {
 
   listsAsPatch(uri: string): boolean {
     return this.graph.listingsOf(uri).some(({ role }) => role === 'patch');
-  }
-
-  /** A file next to a kustomization also counts as a patch, unless that lists it as a resource. */
-  isPatch(uri: string): boolean {
-    const beside = this.graph.layerAt(folderOf(uri));
-    const isResource = ({ layer, role }: Listing): boolean => layer === beside && role === 'resource';
-    return this.listsAsPatch(uri) || (beside !== undefined && !this.graph.listingsOf(uri).some(isResource));
   }
 
   /** Returns whether the kustomizations that use a file merely list it. */
@@ -162,6 +160,11 @@ export class RepositoryModel implements Structure {
       .flatMap((one) => [one.uri, ...this.graph.filesOf(one), ...patchFilesOf(one), ...one.inputs]);
   }
 
+  /** Returns the URIs of the files of all generators, charts and plugins. They needn't be YAML. */
+  otherInputs(): readonly string[] {
+    return this.graph.layers.flatMap(({ isReadable, inputs }) => (isReadable ? inputs : []));
+  }
+
   #listersOf(uri: string): readonly Layer[] {
     const listings = this.graph.listingsOf(uri).filter(({ role }) => role === 'resource' || role === 'patch');
     return listings.map(({ layer }) => layer);
@@ -172,9 +175,12 @@ export class RepositoryModel implements Structure {
   }
 }
 
-/** Accepts each file that shapes the model, except kustomizations, without parsing it. */
-export function mayShapeModel(text: string): boolean {
+/** Accepts each file that shapes the model, without parsing it. */
+export function mayShapeModel(uri: string, text: string): boolean {
   return (
+    isKustomization(uri) ||
+    isArgoOverride(uri) ||
+    isTellingPatch(text) ||
     /apiVersion: ["']?builtin/.test(text) ||
     Object.values(GITOPS_GROUPS).some((group) => text.includes(`${group}/v`))
   );
@@ -185,11 +191,13 @@ const parts = new WeakMap<Manifest, 'applier' | 'other' | 'none'>();
 function partOf(file: ManifestFile): 'applier' | 'other' | 'none' {
   return memo(parts, file.manifest, () => {
     if (hasGitOps(file)) return 'applier';
-    return layerIn(file) || objectsIn(file.manifest).some(isPlugin) ? 'other' : 'none';
+    const { manifest } = file;
+    if (layerIn(file) || objectsIn(manifest).some(isPlugin)) return 'other';
+    return manifest.documents[0]?.root?.type === 'seq' && isTellingPatch(manifest.text) ? 'other' : 'none';
   });
 }
 
-/** Returns whether a file has a kustomization, a plugin's configuration or an applier. */
+/** Returns whether a file has a kustomization, a plugin's configuration, an applier or its patch. */
 function shapesModel(file: ManifestFile): boolean {
   return partOf(file) !== 'none';
 }

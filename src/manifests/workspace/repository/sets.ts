@@ -1,11 +1,12 @@
 import { memo } from '../../../base/memo.ts';
-import { at, scalarsIn, stringAt, type YamlNode } from '../../yaml/nodes.ts';
+import { stringAt } from '../../yaml/nodes.ts';
 import { type KubeObject, type Manifest, parse } from '../../yaml/parse.ts';
 import type { ManifestFile } from '../file.ts';
 import type { Arrival, Listing } from './graph.ts';
 import { type Layer, objectsIn, type Pass, type Patch } from './layer.ts';
 import { modelOf } from './model.ts';
 import { renamed, UNCHANGED } from './naming.ts';
+import { keepsNames, selects, type TargetId } from './patchTarget.ts';
 import { keyOf } from './uris.ts';
 
 // Follows each set through the passes of a build. Kustomize doesn't report which files a set is made from.
@@ -109,7 +110,7 @@ class Tracker {
   #patch(set: Tracked, patch: Patch): readonly Tracked[] {
     const manifest = this.#read(patch);
     const objects = setObjects(manifest);
-    const isSelected = patch.target ? selects(patch.target, set) : undefined;
+    const isSelected = patch.target ? selects(patch.target, targetIds(set)) : undefined;
     if (isSelected === false) return [set];
     // If its target doesn't tell, a patch that has the set's name is about that set.
     const own = isSelected ? objects : objects.filter((object) => names(object, set, !patch.target));
@@ -137,12 +138,6 @@ class Tracker {
   }
 }
 
-/** The operations of a JSON patch can have the path of the name or the namespace. */
-function keepsNames(patch: Manifest | undefined): boolean {
-  const texts = patch?.documents.flatMap(({ root }) => (root?.type === 'seq' ? scalarsIn(root) : []));
-  return texts?.every(({ text }) => !/^\/metadata(?:\/name(?:space)?)?$/.test(text)) ?? false;
-}
-
 /** Returns whether a patch has a name that the set has had. */
 function names({ kind, name, namespace }: KubeObject, set: Tracked, needsNamespace: boolean): boolean {
   const isIn = (id: SetIdentity): boolean =>
@@ -150,22 +145,15 @@ function names({ kind, name, namespace }: KubeObject, set: Tracked, needsNamespa
   return kind === set.kind && [set, ...set.earlier].some((id) => id.name === name && isIn(id));
 }
 
-/** Returns whether a patch's `target` selects a set, or undefined if it has a selector or pattern. */
-function selects(target: YamlNode, set: Tracked): boolean | undefined {
-  const current = { group: 'apps', version: 'v1', ...set };
-  const fields = (['group', 'version', 'kind', 'namespace', 'name'] as const).filter((field) =>
-    stringAt(target, field),
-  );
-  const literals = fields.filter((field) => /^[\w.-]+$/.test(stringAt(target, field) ?? ''));
-  // A target matches the original and the present name, but none in between (`resWrangler.Select`).
-  const matches = literals.every((field) =>
-    [current, { ...current, ...set.earlier[0] }].some(
-      (id) => (id[field] ?? 'default') === stringAt(target, field),
-    ),
-  );
-  if (!matches) return false;
-  const hasSelector = at(target, 'labelSelector') ?? at(target, 'annotationSelector');
-  return hasSelector || literals.length < fields.length ? undefined : true;
+/** A target matches the original and the present name, but none in between (`resWrangler.Select`). */
+function targetIds(set: Tracked): readonly TargetId[] {
+  return [set, set.earlier[0] ?? set].map(({ kind, namespace = 'default', name }) => ({
+    group: 'apps',
+    version: 'v1',
+    kind,
+    namespace,
+    name,
+  }));
 }
 
 function track(object: KubeObject): Tracked {

@@ -20,10 +20,10 @@ interface Deps {
 }
 
 /**
- * Decides whether the namespace of an overlay can be watched although the user hasn't selected it. Its name
+ * Decides whether the namespace of a manifest can be watched although the user hasn't selected it. Its name
  * comes from a file, so a request has it only after the cluster has listed it.
  */
-export class OverlayNamespaces {
+export class FurtherNamespaces {
   readonly #deps: Deps;
   readonly #access = new WeakMap<Session, Map<string, Access>>();
 

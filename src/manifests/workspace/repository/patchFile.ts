@@ -1,25 +1,28 @@
 import { at, seqAt } from '../../yaml/nodes.ts';
-import type { KubeObject } from '../../yaml/parse.ts';
-import type { ManifestFile } from '../file.ts';
+import type { KubeObject, Manifest } from '../../yaml/parse.ts';
 import { isBuildable, objectsIn } from './layer.ts';
-import { modelOf } from './model.ts';
+import type { RepositoryModel } from './model.ts';
 import { folderOf, foldersAbove, keyOf } from './uris.ts';
 
 /**
- * Returns whether a file that no deployment uses is a patch. Applied alone, it would replace the object that
- * it is meant to change. A file beside a kustomization counts, unless it is known to patch nothing there.
+ * Returns whether a file is a patch, even if no kustomization lists it. Applied alone, it would replace the
+ * object that it is meant to change. A file beside a kustomization counts, unless it is known to patch nothing
+ * there.
+ * @param manifestAt takes a URI in the spelling of {@link keyOf}
  */
-export function isStrayPatch(uri: string, files: readonly ManifestFile[]): boolean {
-  const model = modelOf(files);
+export function isPatchFile(
+  model: RepositoryModel,
+  uri: string,
+  manifestAt: (key: string) => Manifest | undefined,
+): boolean {
   const { graph } = model;
   if (model.listsAsPatch(uri)) return true;
   const layer = foldersAbove(uri).flatMap((folder) => graph.layerAt(folder) ?? [])[0];
-  const manifests = new Map(files.map((file) => [keyOf(file.uri), file.manifest]));
-  const own = manifests.get(keyOf(uri));
+  const own = manifestAt(keyOf(uri));
   if (!layer || !own || graph.listingsOf(uri).length > 0) return false;
   // A component patches the objects of its users.
   const layers = graph.below(isBuildable(layer) ? [layer] : graph.above([layer]));
-  const resources = layers.flatMap((one) => graph.filesOf(one)).map((file) => manifests.get(keyOf(file)));
+  const resources = layers.flatMap((one) => graph.filesOf(one)).map((file) => manifestAt(keyOf(file)));
   const hasUnseenObjects =
     resources.includes(undefined) ||
     layers.some(({ node, isReadable }) => !isReadable || seqAt(node, 'helmCharts'));

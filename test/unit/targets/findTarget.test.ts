@@ -59,7 +59,7 @@ const fieldRows = gitOpsFields.flatMap(({ tool, field, text, result }) => {
   const sent = tool === 'Flux' || field.endsWith('kustomize.namespace') ? ' (moved to shop)' : '';
   const [applied, refused] = [
     `file db/a.yaml${sent} → prod/shop`,
-    RegExp(`sets ${RegExp.escape(field)}\\.$`),
+    RegExp(`sets ${field}\\.$`),
   ];
   const row = (isRefused: boolean): Row => ({
     files,

@@ -59,7 +59,7 @@ const limits: Readonly<Record<keyof typeof LIMITS, string>> = {
   retry: 'The kubelet finds a Secret or ConfigMap that was created late',
   hook: 'A postStart hook finishes',
   pull: 'An image is pulled',
-  init: 'An init container finishes. It may also take twice as long as in a ready pod of its set',
+  init: 'An init container finishes. It may also take twice as long as in a ready pod of its workload',
   withoutEvents: "A pod's containers run, if its events can't be read",
   firstStart:
     "A pod that hasn't crashed becomes ready. After that, refused connections without an error in the log are a warning",

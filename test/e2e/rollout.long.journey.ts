@@ -138,7 +138,7 @@ journey(
     // changes.
     await window.openView('Kube Sets');
     await window.until('db-0', /^Ready · re-created/);
-    await window.until(namespace, /^1 set$/);
+    await window.until(namespace, /^1 workload$/);
     await window.until('db', /2\/2 ready/);
     await window.menu('db', 'Delete Workload');
     await window.choices.filter({ hasText: 'Delete Without Pods' }).waitFor();

@@ -21,7 +21,7 @@ journey(
     await cluster.create(namespace, ...names.map((name) => statefulSet(name, 1)));
     await cluster.create('default', statefulSet('other', 1));
     await window.openView('Kube Sets');
-    await window.until(namespace, /^4 sets$/);
+    await window.until(namespace, /^4 workloads$/);
     for (const name of [...names, 'other']) await window.until(name, '1/1 ready');
     await window.expand('cache');
     await window.until('cache-0', 'Ready');
@@ -138,7 +138,7 @@ async function toggleDuringReloads(context: Journey): Promise<void> {
     await window.expand('cart');
     await addSet(context);
   });
-  await window.until(namespace, /^7 sets$/);
+  await window.until(namespace, /^7 workloads$/);
   await window.row('zero2').waitFor();
   await window.until('cart-0', 'Ready');
   await window.collapse('cart');
@@ -203,7 +203,7 @@ async function actDuringConstantChanges(context: Journey): Promise<void> {
   const { window, cluster } = context;
   // VS Code renders only the rows that fit into the view.
   await cluster.must(['delete', 'statefulsets', '--namespace', namespace, ...added]);
-  await window.until(namespace, /^4 sets$/);
+  await window.until(namespace, /^4 workloads$/);
   const changes = new AbortController();
   const changing = (async () => {
     while (!changes.signal.aborted) {
@@ -240,7 +240,7 @@ async function revealWhileExpanding(context: Journey): Promise<void> {
   await window.command('kubesets.revealSet', await refTo('cache'));
   await collapseNamespace(window);
   await cluster.create(namespace, statefulSet('blog', 1, { image: 'busybox:1.36' }));
-  await window.until(namespace, /^5 sets$/);
+  await window.until(namespace, /^5 workloads$/);
   let revealed: Promise<void> | undefined;
   await whileLoading(
     window,
@@ -268,7 +268,7 @@ async function changeWhileCollapsed({ window, cluster }: Journey): Promise<void>
   await window.palette('Apply Manifest');
   await window.dialog(/Apply$/);
   await window.until('db-0', 'Ready');
-  await window.until(namespace, /^5 sets$/);
+  await window.until(namespace, /^5 workloads$/);
   assert.equal(await isExpanded(window, namespace), false);
 
   await window.expand(namespace);

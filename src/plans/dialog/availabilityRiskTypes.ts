@@ -254,7 +254,7 @@ export const availabilityRiskTypes = {
       ),
   }),
   'network-plugin': defineRisk<{ set: string; nodes: Names }>({
-    meaning: 'A node loses the pod of its network plugin, such as Cilium, and gets no working successor',
+    meaning: 'A node loses the pod of its network plugin, such as Cilium, and gets no new one that works',
     level: 'availability',
     losesData: false,
     headline: ({ set, nodes }) => networkText(set, nodes),
@@ -358,7 +358,7 @@ export const availabilityRiskTypes = {
       ),
   }),
   'resize-lost': defineRisk<Objects & { changes: readonly FieldChange[] }>({
-    meaning: 'A pod was resized in place, and its successor gets the resources of the template',
+    meaning: 'A pod was resized in place, and the re-created pod gets the resources of the template',
     level: 'availability',
     losesData: false,
     message: ({ objects, changes }) =>

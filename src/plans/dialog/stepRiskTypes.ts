@@ -165,7 +165,7 @@ export const stepRiskTypes = {
           ),
   }),
   'one-by-one': defineRisk({
-    meaning: '_Restart_ replaces several failing pods, each after the successor of the previous one is ready',
+    meaning: '_Restart_ replaces several failing pods, each after the previous one is re-created and ready',
     level: 'availability',
     losesData: false,
     message: () =>

@@ -37,7 +37,7 @@ export interface ReplacePodStep extends BaseStep {
 export const replacePodHandler: StepHandler<ReplacePodStep> = {
   type: 'replacePod',
   isSlow: true,
-  text: ({ object }) => l10n.t('Delete {0} and wait for its successor', objectLabel(object)),
+  text: ({ object }) => l10n.t('Delete {0} and wait for the new pod', objectLabel(object)),
   permissions: ({ object }) => [permissionOn(object, 'delete')],
   kubectl({ object, set, pods, isFailing }) {
     const deletion = ['delete', kubectlPath(object)];

@@ -113,7 +113,7 @@ function describeRow(row: Row): RowText {
 
 function namespaceText(row: NamespaceRow): RowText {
   const { errors = 0, warnings = 0 } = row;
-  const setsText = row.sets === 1 ? l10n.t('1 set') : l10n.t('{0} sets', row.sets);
+  const setsText = row.sets === 1 ? l10n.t('1 workload') : l10n.t('{0} workloads', row.sets);
   const description = join(
     severitiesText(errors, warnings),
     row.sets === 0 ? '' : setsText,

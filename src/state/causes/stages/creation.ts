@@ -173,7 +173,7 @@ export const creation = {
     remedy: () => l10n.t('Correct the pod template.'),
   }),
   'name-taken': defineCause<{ pod: string }>({
-    summary: ({ pod }) => l10n.t("{0} exists, but isn't owned by the set", pod),
+    summary: ({ pod }) => l10n.t("{0} exists, but isn't owned by the StatefulSet", pod),
     remedy: () =>
       l10n.t(
         'Restore the labels that the selector requires. Only if nothing else needs that pod, delete it instead.',

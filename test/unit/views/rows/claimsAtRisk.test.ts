@@ -23,7 +23,7 @@ function namespaceWith(name: string, options: { readonly deleting?: boolean } = 
 test('a namespace counts a ready set as a problem while its claim is being deleted', () => {
   for (const name of ['data-web-0', 'uploads']) {
     const { row, removeClaim } = namespaceWith(name);
-    assert.equal(present(row()).description, '1 set · 1 with data at risk');
+    assert.equal(present(row()).description, '1 workload · 1 with data at risk');
     assert.equal(onlyProblems([{ row: row() }]).length, 1);
     removeClaim();
     assert.deepEqual(onlyProblems([{ row: row() }]), []);

@@ -50,7 +50,7 @@ describe('retained volumes', () => {
     });
     const [shop] = rootRows('sets', from, undefined);
     assert.ok(shop);
-    assert.equal(present(shop).description, '1 set · 1 not ready · 1 retained volume');
+    assert.equal(present(shop).description, '1 workload · 1 not ready · 1 retained volume');
     assert.deepEqual(names(childRows(shop.key, from)), ['db', 'Retained volumes']);
     assert.deepEqual(names(childRows(`retained/ctx/shop`, from)), ['data-old-0']);
   });

@@ -14,7 +14,7 @@ body:
     attributes:
       label: Versions
       description: Kube Sets, VS Code, operating system and Kubernetes (`kubectl version`)
-      placeholder: Kube Sets 1.1.0, VS Code 1.106, macOS 15, Kubernetes 1.34
+      placeholder: Kube Sets 1.2.0, VS Code 1.106, macOS 15, Kubernetes 1.34
     validations:
       required: true
   - type: textarea

@@ -39,10 +39,12 @@ export interface Output {
 export interface RenderFailure extends SourceLocation {
   readonly message: string;
   readonly severity?: Severity;
+  /** The field at fault. Absent if the message has the program's words, which can quote any value. */
+  readonly path?: string;
 }
 
 export function failureFinding(failure: RenderFailure): TracedFinding {
-  return { ...renderFailed, ...failure, path: '', document: 0 };
+  return { ...renderFailed, path: '', ...failure, document: 0 };
 }
 
 /** @param before an earlier output, whose unchanged documents aren't parsed again */

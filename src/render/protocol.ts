@@ -65,6 +65,8 @@ export interface RenderedKustomization extends Rendered {
   readonly files: readonly string[];
   /** Why nothing was built although it may be valid, as when its downloads can't be determined. */
   readonly uncertainty?: string;
+  /** The URI of the file whose YAML has prevented the build. */
+  readonly unreadable?: string | undefined;
 }
 
 export const renderRequests = {

@@ -25,7 +25,7 @@ import { PLACEHOLDER } from './helm/releaseName.ts';
 import type { ChartRequest } from './helm/renderedChart.ts';
 import { whyNotBuilt } from './kustomize/buildFailures.ts';
 import { kustomize } from './kustomize/kustomize.worker.ts';
-import { missingPath } from './kustomize/traceKustomization.ts';
+import { missingPath } from './kustomize/kustomizeErrors.ts';
 import { outputFile } from './output.ts';
 import type { Release, RemoteChart, SkippedSource } from './protocol.ts';
 import type { Repositories, Repository } from './repository.worker.ts';

@@ -97,6 +97,8 @@ export interface SyntaxProblem {
   readonly range: TextRange;
   /** True if the document was skipped because it would take too long to process. It may still be valid. */
   readonly tooComplex?: true;
+  /** True if the cause is a Markdown fence or no-break spaces. No parser reads these as they were meant. */
+  readonly isPasted?: true;
 }
 
 /** One Kubernetes object: a document's root, or an item of a `kind: List`. */
@@ -218,6 +220,11 @@ function parseDocument(file: string, piece: DocumentRange, index: number): Manif
   return complete({ ...document, ...pasteFault(text, document) });
 }
 
+/** Returns the first error that comes from copying the text from a web page. */
+export function pasteError({ documents }: Manifest): SyntaxProblem | undefined {
+  return documents.find(({ error }) => error?.isPasted)?.error;
+}
+
 /** Names what a web page has added as the only error, and reads the document as it was meant. */
 function pasteFault(
   text: string,
@@ -239,7 +246,7 @@ function pasteFault(
     : l10n.t('no-break spaces (U+00A0) in place of spaces');
   const token = fences[0] ? tokenAt(text, first.range.start) : first.range;
   return {
-    error: { reason, range: movedRange(token, start) },
+    error: { reason, range: movedRange(token, start), isPasted: true },
     root: typeof meant === 'number' ? undefined : meant.value,
   };
 }

@@ -1,10 +1,13 @@
 import * as l10n from '@vscode/l10n';
+import { syntaxProblems } from '../../manifests/lint/syntax.ts';
+import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { parse } from '../../manifests/yaml/parse.ts';
 import { hasPlaceholder } from '../../manifests/yaml/placeholders.ts';
 import type { RenderFailure } from '../output.ts';
 import type { RenderedKustomization, SourceFile } from '../protocol.ts';
 import type { Sources } from '../trace.ts';
-import { kustomizeFailure, missingPath } from './traceKustomization.ts';
+import { kustomizeFailure, missingPath, placeOf } from './kustomizeErrors.ts';
+import { topOf } from './traceKustomization.ts';
 
 /** Why a kustomization wasn't built although it may be valid. */
 interface SkipReason {
@@ -36,12 +39,22 @@ export function whyNotBuilt(built: RenderedKustomization): SkipReason | undefine
 export function buildFailures(built: RenderedKustomization, files: Sources): readonly RenderFailure[] {
   if (built.error === undefined && built.remote.length === 0) return [];
   const skipReason = whyNotBuilt(built);
-  if (!skipReason)
-    return [
-      { ...kustomizeFailure(files, built.error ?? ''), severity: built.wasStopped ? 'warning' : 'error' },
-    ];
+  const { error = '', wasStopped, unreadable = '' } = built;
+  const file = files.get(unreadable);
+  if (!skipReason) {
+    const failure = (file && syntaxFailure(file)) ?? kustomizeFailure(files, error);
+    return [{ ...failure, severity: wasStopped ? 'warning' : 'error' }];
+  }
   const reason = [skipReason.reason, skipReason.subject].filter(Boolean).join(': ');
-  const clue = built.error?.includes('--enable-helm') ? 'field "helmCharts"' : (built.error ?? reason);
+  const subject = error.includes('--enable-helm') ? 'helmCharts' : skipReason.subject;
   const message = l10n.t("The built result isn't checked, because {0}.", reason);
-  return [{ ...kustomizeFailure(files, clue, skipReason.subject), message, severity: 'hint' }];
+  const { uri, range } = file
+    ? topOf([file])
+    : (subject && placeOf(files, subject)) || kustomizeFailure(files, error);
+  return [{ uri, range, message, severity: 'hint' }];
+}
+
+function syntaxFailure({ uri, manifest }: ManifestFile): RenderFailure | undefined {
+  const [problem] = manifest.documents.flatMap((document) => [...syntaxProblems(document, manifest.text)]);
+  return problem && { uri, range: problem.range, message: problem.message };
 }

@@ -22,8 +22,8 @@ export async function kustomize(
   env: Env,
   signal?: AbortSignal,
 ): Promise<RenderedKustomization> {
-  const { remote, sources, files, uncertainty, refusal } = await kustomizeReferences(folder, workspace);
-  const result = { uri: pathToFileURL(join(folder, '/')).href, sources, files };
+  const { remote, uncertainty, refusal, ...found } = await kustomizeReferences(folder, workspace);
+  const result = { uri: pathToFileURL(join(folder, '/')).href, ...found };
   for (const reference of remote) assertHarmless(reference);
   if (refusal) return { ...result, text: '', remote: [], error: withRemedy(refusal) };
   if (uncertainty !== undefined)

@@ -4,10 +4,10 @@ import { pathToFileURL } from 'node:url';
 import * as l10n from '@vscode/l10n';
 import { YAMLException } from 'js-yaml';
 import { UserError } from '../../base/errors.ts';
-import { decodeText } from '../../base/text.ts';
+import { decodeText, LineMap } from '../../base/text.ts';
 import { isKustomization, kustomizationNames } from '../../manifests/yaml/kustomization.ts';
 import type { YamlNode } from '../../manifests/yaml/nodes.ts';
-import { MAX_MANIFEST_MB } from '../../manifests/yaml/parse.ts';
+import { MAX_MANIFEST_MB, parse, pasteError } from '../../manifests/yaml/parse.ts';
 import { Boundary, ifReadable } from '../links.worker.ts';
 import type { SourceFile } from '../protocol.ts';
 import { unambiguousYaml } from './unambiguousYaml.ts';
@@ -44,6 +44,8 @@ export interface References {
   readonly files: readonly string[];
   /** Why `remote` may be incomplete. */
   readonly uncertainty?: string | undefined;
+  /** The URI of the file whose YAML is the cause of `uncertainty` or `refusal`. */
+  readonly unreadable?: string | undefined;
   /** Why the kustomization must not be built. */
   readonly refusal?: UserError;
 }
@@ -54,13 +56,19 @@ export async function kustomizeReferences(folder: string, workspace: readonly st
   try {
     walk = new Walk(await Boundary.around(folder, workspace));
     await walk.visit(folder, false);
-    const { remote, sources, files, uncertainty } = walk;
-    return { remote: [...remote], sources: [...sources.values()], files: [...files], uncertainty };
+    const { remote, sources, files, uncertainty, unreadable } = walk;
+    return {
+      remote: [...remote],
+      sources: [...sources.values()],
+      files: [...files],
+      uncertainty,
+      unreadable,
+    };
   } catch (refusal) {
     if (!(refusal instanceof UserError)) throw refusal;
     const unread = { uri: pathToFileURL(join(folder, 'kustomization.yaml')).href, text: '' };
     const sources = walk?.sources.size ? [...walk.sources.values()] : [unread];
-    return { remote: [], sources, files: [...(walk?.files ?? [])], refusal };
+    return { remote: [], sources, files: [...(walk?.files ?? [])], refusal, unreadable: walk?.unreadable };
   }
 }
 
@@ -74,6 +82,7 @@ class Walk {
   readonly sources = new Map<string, SourceFile>();
   readonly files = new Set<string>();
   uncertainty: string | undefined;
+  unreadable: string | undefined;
   readonly #boundary: Boundary;
   readonly #visited = new Set<string>();
 
@@ -144,16 +153,30 @@ class Walk {
   }
 
   #parse(text: string, file: string): readonly YamlNode[] {
+    let roots: readonly YamlNode[] | undefined;
     try {
-      const roots = unambiguousYaml(text);
-      if (!roots) this.uncertainty ??= l10n.t('{0} has unusual YAML that could hide a download', file);
-      return roots ?? [];
+      roots = unambiguousYaml(text);
     } catch (error) {
       if (!(error instanceof YAMLException)) throw error;
-      const line = (error.mark?.line ?? 0) + 1;
-      const message = l10n.t('Invalid YAML in {0}, line {1}: {2}.', file, line, error.reason);
-      throw new UserError({ code: 'invalid', message });
+      this.#refuse(file, (error.mark?.line ?? 0) + 1, error.reason);
     }
+    if (roots) return roots;
+    // No-break spaces can be valid YAML, but are never meant.
+    const pasted = pasteError(parse(text));
+    if (pasted) this.#refuse(file, new LineMap(text).positionAt(pasted.range.start).line + 1, pasted.reason);
+    if (this.uncertainty !== undefined) return [];
+    this.unreadable = pathToFileURL(file).href;
+    // In UTF-16, a zero byte follows each CR.
+    this.uncertainty = /\r(?![\n\0])/.test(text)
+      ? l10n.t('{0} has CR line endings instead of LF', file)
+      : l10n.t('{0} has unusual YAML that could hide a download', file);
+    return [];
+  }
+
+  #refuse(file: string, line: number, reason: string): never {
+    this.unreadable = pathToFileURL(file).href;
+    const message = l10n.t('Invalid YAML in {0}, line {1}: {2}.', file, line, reason);
+    throw new UserError({ code: 'invalid', message });
   }
 }
 

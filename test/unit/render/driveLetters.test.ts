@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { kustomizeFailure } from '../../../src/render/kustomize/traceKustomization.ts';
+import { kustomizeFailure } from '../../../src/render/kustomize/kustomizeErrors.ts';
 import { Repositories, Repository } from '../../../src/render/repository.worker.ts';
 import { indexSources } from '../../../src/render/trace.ts';
 

@@ -109,6 +109,7 @@ const explanations: readonly (readonly [RegExp, Explain])[] = [
       failure(entry, l10n.t('"{0}" adds {1} "{2}" a second time.', entry?.text ?? '', kind, name)),
   ],
   [/^namespace transformation produces ID conflict/, namespaceConflict],
+  [/mapping key "([^"]*)" already defined/, repeatedField],
   [/unknown field "([^"]*)"/, unknownField],
   [/cannot unmarshal (\w+) into Go struct field (\S+) of type (\S+)/, wrongType],
   [
@@ -124,9 +125,9 @@ const explanations: readonly (readonly [RegExp, Explain])[] = [
     (fault, name) => failure(named(fault, 'vars', name), l10n.t('Variable "{0}" matches no resource.', name)),
   ],
   [/no matches for Id /, patchWithoutResource],
-  [/unable to parse SM or JSON patch from \[(?:path|patch): ([^]*)\]/, invalidPatch],
+  [/unable to parse SM or JSON patch from \[(?:path|patch): ([^]*)/, invalidPatch],
   [
-    /must specify a target for JSON patch \[(?:path|patch): ([^]*)\]/,
+    /must specify a target for JSON patch \[(?:path|patch): ([^]*)/,
     (fault, quoted) => failure(quotedPatch(fault, quoted), l10n.t('A JSON patch requires a target.')),
   ],
   [/(\w{1,7}) operation does not apply: doc is missing (?:path|key): "?([^\s":]+)/, missingField],
@@ -160,10 +161,10 @@ const explanations: readonly (readonly [RegExp, Explain])[] = [
   ],
   [/Kind:"(ConfigMap|Secret)"[^}]*\}, Name:"([^"]*)"[^}]*\} (exists|does not exist)/, generatorConflict],
   [
-    /invalid literal source (.*), expected key=value/,
+    /invalid literal source (.*)/,
     ({ suspects }, literal) =>
       failure(
-        suspects.find(({ key, text }) => key === 'literals' && text === literal),
+        suspects.find(({ key, text }) => key === 'literals' && literal === `${text}, expected key=value`),
         l10n.t('Invalid literal. Use key=value.'),
       ),
   ],
@@ -207,7 +208,7 @@ function notAnObject({ entry, files }: Fault): RenderFailure | undefined {
 
 /** Kustomize prints the whole objects, even Secrets. */
 function namespaceConflict({ suspects, cause }: Fault): RenderFailure | undefined {
-  const [, kind = '', name = ''] = /previousKinds":"(\w+)[^"]*","[^"]*":"([^",]*)/.exec(cause) ?? [];
+  const [, kind = '', name = ''] = /previousKinds":"(\w+)(?:,[\w,]*)?","[\w./]*":"([^",]*)/.exec(cause) ?? [];
   return failure(
     suspects.find(({ field }) => field === 'namespace'),
     l10n.t('Several resources become {0} "{1}" in this namespace.', kind, name),
@@ -218,6 +219,17 @@ function namespaceConflict({ suspects, cause }: Fault): RenderFailure | undefine
 function unknownField({ suspects }: Fault, name: string): RenderFailure | undefined {
   const found = suspects.find(({ key }) => key === name);
   return found && { ...found.place(), message: l10n.t('Unknown field "{0}".', name) };
+}
+
+/** Kustomize notices this only when it prints the output, and names no file. */
+function repeatedField({ files }: Fault, name: string): RenderFailure | undefined {
+  for (const { uri, manifest } of files.values()) {
+    for (const node of manifest.documents.flatMap(({ root }) => (root ? [...walk(root)] : []))) {
+      const second = node.type === 'map' ? node.entries.filter(({ key }) => key === name)[1] : undefined;
+      if (second) return { uri, range: second.keyRange, message: l10n.t('Duplicate key "{0}".', name) };
+    }
+  }
+  return undefined;
 }
 
 function repeatedKey(fault: Fault, name: string, key: string): RenderFailure | undefined {
@@ -268,7 +280,7 @@ function patchWithoutResource({ suspects, cause }: Fault): RenderFailure | undef
 /** Finds a patch by its path or its text, which Kustomize quotes with escapes. */
 function quotedPatch({ suspects }: Fault, quoted: string): Suspect | undefined {
   const bare = (text: string): string => text.replace(/\\[nrt]|[\s\\"]/g, '');
-  const wanted = bare(quoted);
+  const wanted = bare(quoted.slice(0, quoted.lastIndexOf(']')));
   return suspects.find(({ field, text }) => PATCHES.includes(field) && text !== '' && bare(text) === wanted);
 }
 
@@ -328,6 +340,8 @@ function cleanMessage(error: string): string {
 const WRAPPER = anyOf(
   /(?:(?:resources from|(?:for|of|from) path) '[^']*'|must resolve to a file'): /g,
   /accumulating (?:resources|components): (?:accumulateDirectory: "|loader\.New ")?/g,
+  // The end of a plugin's configuration, which Kustomize quotes.
+  /\n`: /g,
   /MalformedYAMLError: |invalid Kustomization: |Failed to read kustomization file under .{1,999}:\n/g,
 );
 

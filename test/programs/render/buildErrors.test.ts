@@ -141,6 +141,12 @@ const cases: Readonly<Record<string, readonly [Files, string]>> = {
     '"a.yaml": yaml: line 2: mapping values are not allowed in this context.',
   ],
   'a resource with a fence': [resource('```\na: b\n```\n'), `Invalid YAML in "a.yaml", line 1: ${fence}.`],
+  'a repeated field': [
+    inOverlay('  - a.yaml', {
+      'production/a.yaml': `apiVersion: example.com/v1\nkind: Other\nmetadata: {name: a}\nspec: 1\nspec: 2${HERE}\n`,
+    }),
+    'Duplicate key "spec".',
+  ],
   'a repeated resource': [resource(account('web')), '"a.yaml" adds ServiceAccount "web" a second time.'],
   'a repeated base': [
     inOverlay(`  - ../more${HERE}`, {

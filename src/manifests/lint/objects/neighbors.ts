@@ -32,7 +32,7 @@ export function isVariant(written: string, meant: string, suffix = kindSuffix): 
   return a === b || hasOneTypo(a, b) || hasOneTypo(written, meant);
 }
 
-function hasOneTypo(a: string, b: string): boolean {
+export function hasOneTypo(a: string, b: string): boolean {
   if (a === b || Math.abs(a.length - b.length) > 1) return false;
   let i = 0;
   while (a[i] === b[i]) i++;

@@ -4,7 +4,6 @@ import { objectNameFault } from '../../schema/formats/names.ts';
 import { filledAt } from '../../schema/given.ts';
 import { mayBeImmutable } from '../../schema/immutable.ts';
 import { kinds } from '../../schema/kinds.ts';
-import type { Reference } from '../../schema/references.ts';
 import { resolveTypes } from '../../schema/typed.ts';
 import { isClusterWide } from '../../workspace/occurrence.ts';
 import { isCreated, isDefined, keysIn, type NamedObject, namedObjects } from '../../workspace/references.ts';
@@ -13,7 +12,7 @@ import { insertDocumentBefore } from '../../yaml/edits.ts';
 import { stepsWithin } from '../../yaml/locate.ts';
 import { type JsonValue, scalarAt } from '../../yaml/nodes.ts';
 import { changeIfKnown, changeTo, isTypo, nearest } from '../fixes.ts';
-import { mayMean, neighbors } from '../objects/neighbors.ts';
+import { hasOneTypo, mayMean, neighbors } from '../objects/neighbors.ts';
 import { isPartOfObject, namesInCluster, requiredObjects } from '../objects/references.ts';
 import { headlessService, ownService, usesOfHost } from '../objects/services.ts';
 import { serviceAccount } from '../programs/accounts.ts';
@@ -157,7 +156,7 @@ function* missing(
   const message = astray
     ? l10n.t('{0} "{1}" is in another namespace, "{2}".', kind, name, scope.namespaceOf(astray) ?? '')
     : absent;
-  yield problemAt(scalarAt(holder, field) ?? holder, `${message} ${advice(reference, meant)}`.trimEnd(), {
+  yield problemAt(scalarAt(holder, field) ?? holder, `${message} ${advice(named, meant)}`.trimEnd(), {
     severity: isLikely ? 'warning' : 'hint',
     inputs: [`${kind}:metadata.name`, `${kind}:metadata.namespace`],
     related: (meant ? [meant] : others).map((other) =>
@@ -180,9 +179,22 @@ function isName(kind: string, name: string): boolean {
   return !/[${}<>\s]/.test(name) && objectNameFault(kind)(name) === undefined;
 }
 
-function advice({ breaks }: Reference, meant: Located | undefined): string {
-  if (meant) return l10n.t('Did you mean "{0}"?', meant.object.name ?? '');
-  switch (breaks) {
+function isInBinding({ object }: NamedObject): boolean {
+  return object.kind === 'RoleBinding' || object.kind === 'ClusterRoleBinding';
+}
+
+/**
+ * Another account or role has other permissions, so only the author may choose it. The exception is an
+ * obvious typo in the account of a pod, which changes no binding.
+ */
+function mayPropose(named: NamedObject, other: string): boolean {
+  return !isInBinding(named) && (named.kind !== 'ServiceAccount' || hasOneTypo(named.name, other));
+}
+
+function advice(named: NamedObject, meant: Located | undefined): string {
+  const name = meant?.object.name;
+  if (name !== undefined && mayPropose(named, name)) return l10n.t('Did you mean "{0}"?', name);
+  switch (named.reference.breaks) {
     case 'pods':
       return l10n.t("Pods can't start without it.");
     case 'claims':
@@ -203,9 +215,9 @@ function meantBy(context: RuleContext, named: NamedObject): Located | undefined 
     const keys = keysUsed(context, named);
     if (keys.some((key) => keysIn(other.object)?.includes(key) === false)) return false;
     const isUnused = !namesUsed(context.scope).has(`${kind} ${name} ${named.reference.breaks}`);
-    return isTypo(named.name, name, [name])
-      ? isUnused || keys.length > 0
-      : isUnused && !livesInCluster(named);
+    if (isTypo(named.name, name, [name])) return isUnused || keys.length > 0;
+    // Bindings often name the accounts and roles of charts, beside others with a similar name.
+    return isUnused && !isInBinding(named) && !livesInCluster(named);
   });
 }
 
@@ -232,7 +244,7 @@ function* referenceFixes(
   const mayExist = !live.complete;
   const node = scalarAt(holder, field);
   const near = meant?.object.name ?? nearest(name, live.items);
-  if (node && near !== undefined)
+  if (node && near !== undefined && mayPropose(named, near))
     yield { ...changeTo(node, near), caution: mayExist && !isImmutable(named) ? 'disturbs' : undefined };
   if (node && kind === 'StorageClass') {
     for (const other of live.items.slice(0, 8)) if (other !== near) yield changeTo(node, other);

@@ -89,8 +89,9 @@ const suggestions: Readonly<Record<string, Suggest>> = {
   'Subject.namespace': ({ node }, { scope, facts }) => {
     const name = stringAt(node, 'name');
     const accounts = name === undefined ? [] : scope.anywhere('ServiceAccount', name);
-    const namespace = accounts.length === 1 ? accounts[0]?.object.namespace : undefined;
-    return namespace ?? facts?.namespace ?? 'default';
+    // A guess could give the role to another account with this name.
+    if (accounts.length !== 1) return undefined;
+    return accounts[0]?.object.namespace ?? facts?.namespace ?? 'default';
   },
 };
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { lint } from '../../../../src/manifests/lint/lint.ts';
 import { setExample } from '../../../support/examples.ts';
-import { fileOf, fixesOf } from './support.ts';
+import { fileOf, find, fixesOf } from './support.ts';
 
 /** Lints all files, and returns the severity and the fixes of each finding of a rule. */
 function of(code: string, texts: Record<string, string>): string[] {
@@ -101,4 +101,32 @@ test('relates a claim to a StatefulSet by its name, not by its file', () => {
   const count = (name: string) =>
     of('claim-unused', { a: `${web}---\n${object('PersistentVolumeClaim', name)}` }).length;
   assert.deepEqual(['web-pvc', 'reports', 'web-backup'].map(count), [1, 0, 0]);
+});
+
+test('proposes no other account or role, because that would grant permissions', () => {
+  const rbac = (kind: string, name: string, rest = ''): string =>
+    object(kind, name, rest).replace('v1', 'rbac.authorization.k8s.io/v1');
+  const binding = (account: string, role: string): string =>
+    rbac(
+      'RoleBinding',
+      'a',
+      `subjects: [{kind: ServiceAccount, name: ${account}}]\nroleRef: {kind: Role, name: ${role}}`,
+    );
+  const reported = (user: string, options = {}): readonly string[] => {
+    const objects = [user, object('ServiceAccount', 'billing-secrets'), rbac('Role', 'reader-admin')];
+    return find(objects.join('\n---\n'), [], options)
+      .filter(({ code }) => code === 'reference-missing')
+      .flatMap((finding) => [finding.message, ...fixesOf(finding).map(({ title }) => title)]);
+  };
+  // A chart can create these.
+  assert.deepEqual(reported(binding('billing', 'reader')), []);
+  assert.deepEqual(reported(binding('biling-secrets', 'reeder-admin')).toSorted(), [
+    'No Role "reeder-admin" in these files.',
+    'No ServiceAccount "biling-secrets" in these files.',
+  ]);
+  assert.deepEqual(reported(setExample('StatefulSet', { pod: 'serviceAccountName: billing\n' })), [
+    'No ServiceAccount "billing" in these files. Pods can\'t start without it.',
+  ]);
+  const facts = { namespace: 'default', names: () => ({ items: ['admin', 'admins'], complete: true }) };
+  assert.doesNotMatch(reported(binding('admit', 'admit'), { facts }).join(), /admin/);
 });

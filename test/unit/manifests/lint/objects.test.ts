@@ -238,6 +238,8 @@ test('adds the namespace of a ServiceAccount in a binding', () => {
     fixesOf(finding).map(({ title }) => title),
     ['Set namespace to "logging"'],
   );
+  // A guess could give the role to another account with this name.
+  assert.deepEqual(find(text).flatMap(fixesOf), []);
 });
 
 test('checks jobs and corrects schedules', () => {

@@ -1,5 +1,6 @@
 import { findValues } from '../../base/knownValues.ts';
 import { MASK, maskCredentials, maskRanges, maskValues } from '../../base/mask.ts';
+import { memo } from '../../base/memo.ts';
 import type { TextRange } from '../../base/text.ts';
 import { enums } from '../schema/enums.ts';
 import { base64Stop, decodeBase64, decodeText } from '../schema/formats/base64.ts';
@@ -32,6 +33,7 @@ export class FindingMask {
   readonly #values = new Set<string>();
   /** The names of objects and images. A Secret often repeats them, and messages need them. */
   readonly #names = new Set<string>();
+  readonly #paths = new Set<string>();
   #distinct: readonly string[] | undefined;
 
   /** Adds the values of a file, because a finding in another file can quote them. */
@@ -42,13 +44,13 @@ export class FindingMask {
     for (const document of manifest.documents) {
       const parts = confidentialParts(document, manifest.text);
       for (const value of parts.flatMap(({ value }) => spellings(value ?? ''))) this.#values.add(value);
-      const hidden = new Set(parts.map(({ value, start }) => `${start} ${value}`));
-      for (const { parent, text, range } of scalarsIn(document.root)) {
-        const step = String(parent?.step);
-        const isName = /^(?:name|namespace|image)$|[a-z]Name$/.test(step) && /^[a-z\d./:-]+$/.test(text);
-        if (isName && !/user/i.test(step) && !hidden.has(`${range.start} ${text}`)) this.#names.add(text);
-      }
     }
+    for (const name of namesIn(manifest)) this.#names.add(name);
+  }
+
+  /** Adds the path of a file, because the errors of Helm and Kustomize quote it. */
+  learnPath(path: string): void {
+    this.#paths.add(path);
   }
 
   get #distinctValues(): readonly string[] {
@@ -66,11 +68,12 @@ export class FindingMask {
   /** Masks the message and the path. The finding's range must refer to `manifest`. */
   finding<T extends Texts>(finding: T, manifest: Manifest): T {
     this.learn(manifest);
-    const { path, message } = withoutOwnValues(finding, manifest);
+    const isPublic = (piece: string): boolean => isInAny(this.#names, piece) || isInAny(this.#paths, piece);
+    const { path, message } = withoutOwnValues(finding, manifest, isPublic);
     // Without a path, the message comes from a parser, Helm or Kustomize.
     const values = this.#distinctValues;
     return path === ''
-      ? { ...finding, message: withoutParts(maskValues(maskUrls(message), values), values, 7) }
+      ? { ...finding, message: withoutParts(maskValues(maskUrls(message), values), values, 7, isPublic) }
       : { ...finding, message: maskValues(message, values), path: maskValues(path, values) };
   }
 
@@ -107,8 +110,37 @@ export class FindingMask {
   }
 }
 
-/** Masks the confidential values that a finding is about, and any part of them. */
-export function withoutOwnValues<T extends Texts>(finding: T, manifest: Manifest): T {
+const namesOfManifests = new WeakMap<Manifest, ReadonlySet<string>>();
+
+function namesIn(manifest: Manifest): ReadonlySet<string> {
+  return memo(namesOfManifests, manifest, () => {
+    const names = new Set<string>();
+    for (const document of manifest.documents) {
+      const parts = confidentialParts(document, manifest.text);
+      const hidden = new Set(parts.map(({ value, start }) => `${start} ${value}`));
+      for (const { parent, text, range } of scalarsIn(document.root)) {
+        const step = String(parent?.step);
+        const isName = /^(?:name|namespace|image)$|[a-z]Name$/.test(step) && /^[a-z\d./:-]+$/.test(text);
+        if (isName && !/user/i.test(step) && !hidden.has(`${range.start} ${text}`)) names.add(text);
+      }
+    }
+    return names;
+  });
+}
+
+function isInAny(texts: ReadonlySet<string>, piece: string): boolean {
+  return texts.values().some((text) => text.includes(piece));
+}
+
+/**
+ * Masks the confidential values that a finding is about, and any part of them.
+ * @param isName returns whether a text is part of a name, and so reveals nothing
+ */
+export function withoutOwnValues<T extends Texts>(
+  finding: T,
+  manifest: Manifest,
+  isName = (piece: string): boolean => isInAny(namesIn(manifest), piece),
+): T {
   const parts = finding.path === '' ? partsAt(manifest, finding.range) : markedParts(manifest, finding.range);
   if (parts.length === 0) return finding;
   const values = parts.flatMap(({ start, end, value }) =>
@@ -118,7 +150,17 @@ export function withoutOwnValues<T extends Texts>(finding: T, manifest: Manifest
     finding.path,
     values.filter((value) => /[^\w.-]/.test(value)),
   );
-  const message = withoutParts(maskValues(finding.message, values.filter(isDistinct)), values, 5, path);
+  // A finding can mark a harmless part of a script that also has a password.
+  const isHarmless = finding.path !== '' && !parts.some((part) => overlaps(part, finding.range));
+  const marked = isHarmless ? manifest.text.slice(finding.range.start, finding.range.end) : '';
+  const isPublic = (piece: string): boolean => marked.includes(piece) || isName(piece);
+  const message = withoutParts(
+    maskValues(finding.message, values.filter(isDistinct)),
+    values,
+    5,
+    isPublic,
+    path,
+  );
   return { ...finding, path, message };
 }
 
@@ -166,16 +208,24 @@ const QUOTATION_OR_WORD = /(?<=")[^\s"][^"]*(?=")|[^\s"'`()[\],]+/g;
 /**
  * Masks the quotations and words that share `length` characters with a value, because a message can shorten,
  * escape or correct it. An ordinary word must be the whole value. The keys in `path` are public.
+ * Characters that are public anyway don't count: values often contain the name of an application or stage.
  */
-function withoutParts(message: string, values: readonly string[], length: number, path = ''): string {
+function withoutParts(
+  message: string,
+  values: readonly string[],
+  length: number,
+  isPublic: (piece: string) => boolean,
+  path = '',
+): string {
   const all = values.join('\n');
+  const isRevealing = (piece: string): boolean => all.includes(piece) && !isPublic(piece);
   return message.replace(QUOTATION_OR_WORD, (match, at: number) => {
     const isQuoted = message[at - 1] === '"';
     const word = isQuoted ? match : match.replace(/[.:]$/, '');
     if (word.length < 2 || path.includes(word) || /^(?:password|secret|token)$/i.test(word)) return match;
     const pieces = Array.from({ length: word.length - length + 1 }, (_, i) => word.slice(i, i + length));
     const isOrdinary = !isQuoted && /^[A-Za-z][a-z]*$/.test(word);
-    const isPart = values.includes(word) || (!isOrdinary && pieces.some((piece) => all.includes(piece)));
+    const isPart = values.includes(word) || (!isOrdinary && pieces.some(isRevealing));
     return isPart ? MASK + match.slice(word.length) : match;
   });
 }

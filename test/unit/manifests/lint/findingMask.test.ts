@@ -56,3 +56,37 @@ test('an excerpt of a release hides its values, but not its other fields', () =>
   assert.equal(excerptOf(`${release}  values:\n    a: x\n    a: y`, false), '    a: ***');
   assert.equal(excerptOf(`${release}  values: {a: x}\n  interval: 5m`, false), '  interval: 5m');
 });
+
+const kafka = (password: string, host: string): string => `apiVersion: v1
+kind: Pod
+metadata: {name: kafka-headless}
+spec:
+  containers:
+    - args:
+        - start --password ${password} --peer ${host}
+`;
+
+test('keeps a host that shares a part with a password in the same script', () => {
+  const host = 'kafka-0.kafka-hedless.shop.svc.cluster.local';
+  for (const password of ['kafka-Planted-1', 'Planted-cluster', 'headless-Planted']) {
+    const manifest = parse(kafka(password, host));
+    const start = manifest.text.indexOf(host);
+    const message = `Unknown host "${host}". Did you mean "${host.replace('hed', 'head')}"?`;
+    const finding = { range: { start, end: start + host.length }, path: 'args[0]', message };
+    assert.equal(new FindingMask().finding(finding, manifest).message, message);
+    const quoting = { ...finding, message: `After "${password}" or "Planted".` };
+    assert.equal(new FindingMask().finding(quoting, manifest).message, 'After "***" or "***".');
+  }
+});
+
+test("keeps the names and paths in a program's error, but no other part of a Secret's value", () => {
+  const mask = new FindingMask();
+  mask.learn(parse('kind: Secret\nstringData: {a: production-Planted-7, b: kafka-headless-Planted}'));
+  mask.learn(parse(kafka('a', 'b')));
+  mask.learnPath('/shop/production/kustomization.yaml');
+  const masked = (message: string): string =>
+    mask.finding({ range: { start: 0, end: 1 }, path: '', message }, parse('a')).message;
+  const names = "'/shop/production' has no kafka-0.kafka-headless.";
+  assert.equal(masked(names), names);
+  assert.equal(masked('production-Planted-7, production-P… or kafka-headless-Pl'), '***, *** or ***');
+});

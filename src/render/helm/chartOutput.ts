@@ -2,11 +2,12 @@ import * as l10n from '@vscode/l10n';
 import { LintCache } from '../../manifests/lint/cache.ts';
 import { lint, type LintOptions } from '../../manifests/lint/lint.ts';
 import { type Finding, withUncertainty } from '../../manifests/lint/rule.ts';
+import { yamlSyntax } from '../../manifests/lint/syntax.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { nodeAt } from '../../manifests/yaml/locate.ts';
 import { scalarsIn } from '../../manifests/yaml/nodes.ts';
 import { setOf } from '../../manifests/yaml/objects.ts';
-import type { KubeObject } from '../../manifests/yaml/parse.ts';
+import { type KubeObject, pasteError } from '../../manifests/yaml/parse.ts';
 import {
   failureFinding,
   moveToSource,
@@ -160,8 +161,12 @@ export class ChartOutput implements Output {
       ...more.filter(({ document }) => !invalid.has(document)),
       ...versionFindings(this.objects, this.tracer),
     ];
-    const failures = own.some(({ code }) => code === 'yaml-syntax') ? [] : this.#failures(options);
+    const pasted = this.#pasteErrors();
+    // Helm's error is only a consequence of these.
+    const isExplained = [...pasted, ...own].some(({ code }) => code === yamlSyntax.code);
+    const failures = isExplained ? [] : this.#failures(options);
     const findings = [
+      ...pasted,
       ...failures,
       ...this.#notes().map(failureFinding),
       ...inOutput.map((finding) => this.#traced(finding)).filter((finding) => this.#concernsUser(finding)),
@@ -237,6 +242,19 @@ export class ChartOutput implements Output {
     this.#valueReads = misspelled.reads;
     const layers = this.tracer.values.layers.filter(({ uri }) => !this.isForeign(uri));
     return layers.flatMap((layer) => misspelled.in(layer, this.#uncertainties.unknownKeys));
+  }
+
+  /** Finds what a web page has added to the values or `Chart.yaml`. Helm may even misread it silently. */
+  #pasteErrors(): readonly TracedFinding[] {
+    if (whyNotInstallable(this.chart)) return [];
+    return this.chart.sources.flatMap(({ uri }) => {
+      const isRead = this.#hasValues(uri) || (uri.endsWith('/Chart.yaml') && !this.isForeign(uri));
+      const manifest = isRead ? this.files.get(uri)?.manifest : undefined;
+      const error = manifest && pasteError(manifest);
+      if (!error) return [];
+      const message = l10n.t('Invalid YAML: {0}.', error.reason);
+      return { ...failureFinding({ uri, range: error.range, message }), ...yamlSyntax };
+    });
   }
 
   #failures({ version }: LintOptions = {}): readonly TracedFinding[] {

@@ -12,7 +12,7 @@ import {
   withoutOwnValues,
 } from '../manifests/lint/findingMask.ts';
 import { isForKubernetes, lint, type LintOptions } from '../manifests/lint/lint.ts';
-import { type BuildResults, mergedOverlays, reconcileWithBuilds } from '../manifests/lint/sources.ts';
+import { type BuildResults, reconcileWithBuilds } from '../manifests/lint/sources.ts';
 import { isValidated } from '../manifests/schema/kinds.ts';
 import { newestVersion, versionText } from '../manifests/schema/versions.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
@@ -63,7 +63,7 @@ class LintRun {
   readonly #cache: ChartCache;
   readonly #renderer: Renderer;
   /** By URI, like the other maps. */
-  readonly #findings = new Map<string, (NotedFinding & { readonly overlay?: string | undefined })[]>();
+  readonly #findings = new Map<string, NotedFinding[]>();
   readonly #verdicts = new Map<string, BuildResults[]>();
   /** The files that are linted by themselves. */
   readonly #plain = new Map<string, GivenFile>();
@@ -320,7 +320,10 @@ class LintRun {
     const { text, files } = output;
     const manifest = parse(text, ('build' in output ? output.build.output : output.file).manifest);
     this.#mask.learn(manifest);
-    for (const [uri, file] of files) if (!uri.includes('/templates/')) this.#mask.learn(file.manifest);
+    for (const [uri, file] of files) {
+      this.#mask.learnPath(fileURLToPath(uri));
+      if (!uri.includes('/templates/')) this.#mask.learn(file.manifest);
+    }
     return manifest;
   }
 
@@ -339,7 +342,7 @@ class LintRun {
       if (this.#findings.has(file.uri) || (needsParsing(file) && /\bSecret\b/.test(file.text)))
         this.#mask.learn(file.manifest);
     const results = [...this.given.files.values()].map((file) => {
-      const findings = mergedOverlays(file.uri, this.#findings.get(file.uri) ?? []);
+      const findings = this.#findings.get(file.uri) ?? [];
       const shown = findings.filter(({ severity }) => severities.indexOf(severity) <= least);
       shown.sort((a, b) => a.range.start - b.range.start);
       return locate(file, shown, this.#mask);

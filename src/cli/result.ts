@@ -1,6 +1,7 @@
 import { LineMap, type TextRange } from '../base/text.ts';
 import { type Excerpt, FindingMask } from '../manifests/lint/findingMask.ts';
 import type { Finding } from '../manifests/lint/rule.ts';
+import { type FoundIn, mergedOverlays } from '../manifests/lint/sources.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 
 export interface NamedFile extends ManifestFile {
@@ -14,7 +15,7 @@ interface Position {
   readonly column: number;
 }
 
-export interface NotedFinding extends Finding {
+export interface NotedFinding extends Finding, FoundIn {
   /** Names the rendered object and field, for a finding in a chart or kustomization. */
   readonly note?: string | undefined;
   /** True if the marked text becomes a Secret's value or a credential, which only the output shows. */
@@ -57,12 +58,15 @@ export function locate(
   const confidential = findings.filter(({ isConfidential }) => isConfidential).map(({ range }) => range);
   return {
     file,
-    findings: findings.map((finding) => ({
-      ...mask.finding(finding, manifest),
-      start: positionOf(finding.range.start),
-      end: positionOf(finding.range.end),
-      excerpt: () => mask.excerpt(manifest, lineOf(finding.range.start), finding, confidential),
-    })),
+    // The names of overlays and releases are added after masking, because they quote no value.
+    findings: mergedOverlays(file.uri, findings, (finding) => mask.finding(finding, manifest)).map(
+      (finding) => ({
+        ...finding,
+        start: positionOf(finding.range.start),
+        end: positionOf(finding.range.end),
+        excerpt: () => mask.excerpt(manifest, lineOf(finding.range.start), finding, confidential),
+      }),
+    ),
   };
 }
 

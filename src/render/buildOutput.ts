@@ -4,8 +4,9 @@ import { memo } from '../base/memo.ts';
 import { LintCache } from '../manifests/lint/cache.ts';
 import { lint, type LintOptions } from '../manifests/lint/lint.ts';
 import { withUncertainty } from '../manifests/lint/rule.ts';
-import { type BuildResults, canChange } from '../manifests/lint/sources.ts';
+import { type BuildResults, canChange, type ReleaseName } from '../manifests/lint/sources.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
+import { isKustomization } from '../manifests/yaml/kustomization.ts';
 import { nodeAt } from '../manifests/yaml/locate.ts';
 import type { YamlNode } from '../manifests/yaml/nodes.ts';
 import { type KubeObject, movedRange } from '../manifests/yaml/parse.ts';
@@ -23,7 +24,7 @@ import {
 } from './output.ts';
 import type { Release, RenderedKustomization, SkippedSource } from './protocol.ts';
 import { SourceFindings } from './sourceFindings.ts';
-import type { Sources, Trace } from './trace.ts';
+import type { SourceLocation, Sources, Trace } from './trace.ts';
 
 /** A build's objects after the changes of a Flux Kustomization, if any, with the charts they install. */
 export interface Applied extends Substituted {
@@ -94,15 +95,27 @@ export class BuildOutput implements Output {
       : ({ range }) => [{ uri: output.uri, range }];
     const findings = kustomization ? buildFailures(kustomization, sources).map(failureFinding) : [];
     const isBuilt = findings.length === 0;
+    const releases = new Map<string, ReleaseName[]>();
+    /** Equal findings share one list, because only the first of them is reported. */
+    const ofRelease = (finding: TracedFinding, release: ReleaseName): TracedFinding => {
+      const { uri, range, code, severity, message } = finding;
+      const list = memo(releases, JSON.stringify([uri, range.start, code, severity, message]), () => []);
+      list.push(release);
+      return { ...finding, releases: list };
+    };
     let offset = 0;
     for (const [i, variant] of applied.entries()) {
       const parts = [
         { text: variant.file.manifest.text, found: this.#lintApplied(variant, cached(i)) },
         // The cluster's facts are about the context's namespace, not that of the release.
-        ...variant.charts.map((chart) => ({
-          text: chart.text,
-          found: chart.lint({ ...options, facts: undefined }, [], variant.neighbors),
-        })),
+        ...variant.charts.map((chart) => {
+          const at = chart.use?.at;
+          const release = at && this.#releaseName(chart, at, variant, trace);
+          const found = chart
+            .lint({ ...options, facts: undefined }, [], variant.neighbors)
+            .map((finding) => (release && finding.uri !== at.uri ? ofRelease(finding, release) : finding));
+          return { text: chart.text, found };
+        }),
       ];
       for (const { text, found } of parts) {
         for (const finding of found)
@@ -112,6 +125,22 @@ export class BuildOutput implements Output {
     }
     if (isBuilt) this.verdicts = own.verdicts((kustomization ?? output).uri);
     return selectReported(findings, this.files, options, ({ message }) => message);
+  }
+
+  /** @param at the line that names the chart, in the output or in a source that wasn't built */
+  #releaseName(chart: ChartOutput, at: SourceLocation, applied: Applied, trace: Trace): ReleaseName {
+    const isInOutput = at.uri === applied.file.uri;
+    const manifest = (isInOutput ? applied.file : this.files.get(at.uri))?.manifest;
+    const subject = manifest && nodeAt(manifest, at.range.start);
+    const object = isKustomization(at.uri) ? undefined : subject?.object;
+    const title = object
+      ? `${object.kind} ${object.name ?? ''}`
+      : l10n.t('release {0}', chart.chart.request.release?.name ?? '');
+    if (!isInOutput) return { title, uri: at.uri };
+    const [source] = trace(
+      failureFinding({ ...at, range: applied.original(at.range), path: subject?.path ?? '', message: '' }),
+    );
+    return { title, uri: source.uri };
   }
 
   #lintApplied({ file }: Applied, options: LintOptions): readonly TracedFinding[] {

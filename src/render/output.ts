@@ -3,6 +3,7 @@ import type { TextRange } from '../base/text.ts';
 import { type Ignored, ignores } from '../manifests/lint/ignore.ts';
 import type { LintOptions } from '../manifests/lint/lint.ts';
 import type { Finding, Fix, Severity } from '../manifests/lint/rule.ts';
+import type { FoundIn } from '../manifests/lint/sources.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 import { documentAt } from '../manifests/yaml/locate.ts';
 import { type KubeObject, type Manifest, parse } from '../manifests/yaml/parse.ts';
@@ -11,7 +12,7 @@ import { renderFailed } from './rules.ts';
 import type { SourceLocation, Sources } from './trace.ts';
 
 /** A finding at its cause. Only `path` and `rendered` refer to the output rather than the source. */
-export interface TracedFinding extends Omit<Finding, 'related'>, SourceLocation {
+export interface TracedFinding extends Omit<Finding, 'related'>, SourceLocation, Pick<FoundIn, 'releases'> {
   /** The finding's place in the output. Absent if there is no output. */
   readonly rendered?: { readonly range: TextRange; readonly object: KubeObject | undefined } | undefined;
   /** The template line that prints the value, or the resource that the patch changes. */

@@ -89,41 +89,74 @@ export function canChange(
   return Object.entries(TRANSFORMERS).some(([key, sets]) => at(kustomization, key) && sets.test(field));
 }
 
-type OverlayFinding = Pick<Finding, 'code' | 'message' | 'severity'> & {
-  readonly range: unknown;
+/** The declaration of a chart's release. */
+export interface ReleaseName {
+  /** For example, `Application shop`. */
+  readonly title: string;
+  readonly uri: string;
+}
+
+/** The outputs that have a finding. */
+export interface FoundIn {
   /** The URI of the folder whose build has the finding. */
   readonly overlay?: string | undefined;
-};
+  /** The releases that have it, unless it is in the file that declares them. */
+  readonly releases?: readonly ReleaseName[] | undefined;
+}
 
-/** Merges the same finding of several outputs. Names their overlays, unless `uri` is part of one. */
-export function mergedOverlays<T extends OverlayFinding>(uri: string, findings: readonly T[]): readonly T[] {
-  const groups = Map.groupBy(findings, ({ range, code, message }) => JSON.stringify([range, code, message]));
-  return [...groups.values()].flatMap((same) => {
+type OutputFinding = Pick<Finding, 'code' | 'message' | 'severity'> & FoundIn & { readonly range: unknown };
+
+/**
+ * Merges the same finding of several outputs. Names their releases or overlays, unless the file `uri` has the
+ * finding by itself, or is part of such an overlay.
+ * @param prepare changes a merged finding before the names are added
+ */
+export function mergedOverlays<T extends OutputFinding>(
+  uri: string,
+  findings: readonly T[],
+  prepare = (finding: T): T => finding,
+): readonly T[] {
+  const groups = Map.groupBy(findings, ({ range, code, severity, message }) =>
+    JSON.stringify([range, code, severity, message]),
+  );
+  return [...groups.values()].map((same) => {
+    const first = prepare(same[0] as T);
+    const releases = same.flatMap(({ releases = [], overlay }) =>
+      releases.map((release) => releaseText(release, overlay, uri)),
+    );
+    if (same.every((finding) => finding.releases))
+      return withNote(first, l10n.t('Found in {0}.', shortListText([...new Set(releases)])));
     const overlays = same.flatMap(({ overlay }) =>
       overlay === undefined || uri.startsWith(overlay) ? [] : overlay,
     );
-    return same
-      .slice(0, 1)
-      .map((first) => (overlays.length < same.length ? first : inOverlays(first, uri, overlays)));
+    return overlays.length < same.length ? first : inOverlays(first, uri, overlays);
   });
 }
 
-/** Names the overlays that have more than a hint in the file `uri`. */
-function inOverlays<T extends Pick<Finding, 'message' | 'severity'>>(
-  finding: T,
-  uri: string,
-  overlays: readonly string[],
-): T {
-  if (finding.severity === 'hint') return finding;
-  const names = shortListText(overlays.map((overlay) => overlayName(overlay, uri)));
-  const note =
-    overlays.length === 1 ? l10n.t('Found in overlay {0}.', names) : l10n.t('Found in overlays {0}.', names);
-  return { ...finding, message: `${finding.message} ${note}` };
+function releaseText({ title, uri }: ReleaseName, overlay: string | undefined, file: string): string {
+  return overlay === undefined || uri.startsWith(overlay)
+    ? `${title} (${shortPath(uri, file)})`
+    : l10n.t('{0} ({1}, overlay {2})', title, shortPath(uri, file), shortPath(overlay, file));
 }
 
-/** Leaves out the folders that the overlay shares with the file. */
-function overlayName(overlay: string, file: string): string {
-  const steps = decodeURIComponent(overlay).split('/').slice(0, -1);
+type Noted = Pick<Finding, 'message' | 'severity'>;
+
+function inOverlays<T extends Noted>(finding: T, uri: string, overlays: readonly string[]): T {
+  const names = shortListText(overlays.map((overlay) => shortPath(overlay, uri)));
+  return withNote(
+    finding,
+    overlays.length === 1 ? l10n.t('Found in overlay {0}.', names) : l10n.t('Found in overlays {0}.', names),
+  );
+}
+
+/** A hint needs no action, so it doesn't matter where it was found. */
+function withNote<T extends Noted>(finding: T, note: string): T {
+  return finding.severity === 'hint' ? finding : { ...finding, message: `${finding.message} ${note}` };
+}
+
+/** Leaves out the folders that a file or folder shares with `file`. */
+function shortPath(uri: string, file: string): string {
+  const steps = decodeURIComponent(uri).replace(/\/$/, '').split('/');
   const own = decodeURIComponent(file).toLowerCase().split('/');
   return steps.slice(steps.findIndex((step, i) => step.toLowerCase() !== own[i])).join('/');
 }

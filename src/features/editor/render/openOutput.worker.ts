@@ -149,7 +149,7 @@ export class OpenOutput {
   }
 
   #reported(key: string, finding: OutputFinding): ReportedFinding {
-    const { code, severity, message, tags = [], remedy, via, rendered } = finding;
+    const { code, severity, message, tags = [], remedy, via, rendered, releases } = finding;
     const { kind = '', name = '', namespace } = rendered?.object ?? {};
     return {
       ...this.#placeOf(finding),
@@ -159,6 +159,7 @@ export class OpenOutput {
       message,
       tags,
       remedy,
+      releases,
       via: via && this.#placeOf(via),
       rendered: rendered && { kind, name, namespace, range: this.#positionsIn(this.text, rendered.range) },
       overlay: this.#output instanceof BuildOutput ? this.#output.build.kustomization?.uri : undefined,

@@ -3,7 +3,7 @@ import type { ManifestSelection } from '../../../host/contributions.ts';
 import type { FieldCause, ManifestObject } from '../../../kube/api/types.ts';
 import type { LintOptions } from '../../../manifests/lint/lint.ts';
 import type { Finding } from '../../../manifests/lint/rule.ts';
-import type { BuildResults } from '../../../manifests/lint/sources.ts';
+import type { BuildResults, FoundIn } from '../../../manifests/lint/sources.ts';
 import type { Release, RemoteChart, SkippedSource } from '../../../render/protocol.ts';
 import { notification, request } from '../../../rpc/messages.ts';
 import type { SetKind } from '../../../state/objects/refs.ts';
@@ -65,14 +65,13 @@ export interface Place {
 /** A command that lets an upgrade succeed. */
 export type UpgradeRemedy = Pick<ManifestSelection, 'growth' | 'keepsPods'>;
 
-export interface ReportedFinding extends Place, Pick<Finding, 'code' | 'severity' | 'message' | 'tags'> {
+export interface ReportedFinding
+  extends Place, FoundIn, Pick<Finding, 'code' | 'severity' | 'message' | 'tags'> {
   /** Identifies the finding within its output. */
   readonly key: string;
   readonly via?: Place | undefined;
   readonly rendered?: ({ readonly range: PositionRange } & Omit<ObjectName, 'apiVersion'>) | undefined;
   readonly remedy?: UpgradeRemedy | undefined;
-  /** The URI of the kustomization's folder. */
-  readonly overlay?: string | undefined;
 }
 
 export interface LintReport {

@@ -197,9 +197,13 @@ test('finds the namespace that format 7 stores for a folder whose repository lac
   const { choices } = open(fixture('workspaceState', 'format-7') as Values);
   const texts = {
     'db/db.yaml': 'apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: db}',
-    'sync.yaml': "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nspec: {path: db, targetNamespace: '${NS}'}",
+    'sync.yaml':
+      "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nspec: {path: db, targetNamespace: '${NS}'}",
   };
-  const files = Object.entries(texts).map(([path, text]) => ({ uri: `file:///shop/${path}`, manifest: parse(text) }));
+  const files = Object.entries(texts).map(([path, text]) => ({
+    uri: `file:///shop/${path}`,
+    manifest: parse(text),
+  }));
   const use = findUse(uri('db/db.yaml'), files, choices.overlaysIn('prod'));
   assert.equal(use.type === 'deployed' && use.chosen?.naming.namespace, 'prod');
 });

@@ -77,7 +77,9 @@ export const backupRiskTypes = {
       if (contents === 'none')
         return l10n.t('Kube Sets knows of no password for this data, so it saves none.');
       if (contents === 'absent')
-        return l10n.t('The backup lacks a password of this StatefulSet. The data keeps the one that it had then.');
+        return l10n.t(
+          'The backup lacks a password of this StatefulSet. The data keeps the one that it had then.',
+        );
       const reason = contents === 'missing' ? l10n.t('Its Secret or key is missing.') : unreadText(contents);
       return sentences(l10n.t('The backup lacks the password, so keep a copy of it.'), reason);
     },

@@ -57,10 +57,7 @@ interface Row {
 const fieldRows = gitOpsFields.flatMap(({ tool, field, text, result }) => {
   const files = { 'db/a.yaml': set('a'), 'sync.yaml': text };
   const sent = tool === 'Flux' || field.endsWith('kustomize.namespace') ? ' (moved to shop)' : '';
-  const [applied, refused] = [
-    `file db/a.yaml${sent} → prod/shop`,
-    RegExp(`sets ${field}\\.$`),
-  ];
+  const [applied, refused] = [`file db/a.yaml${sent} → prod/shop`, RegExp(`sets ${field}\\.$`)];
   const row = (isRefused: boolean): Row => ({
     files,
     front: 'db/a.yaml',

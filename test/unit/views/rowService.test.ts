@@ -437,5 +437,8 @@ test('the rows of nodes show only the versions that differ between nodes', () =>
     'Node n1, kubelet v1.37.0 · no StatefulSets or DaemonSets',
     'Node n2, kubelet v1.37.1 · no StatefulSets or DaemonSets',
   ]);
-  assert.deepEqual(pushedAfter(running('n1', '6.12', 'v1.37.1')), ['Node n1, no StatefulSets or DaemonSets', 'Node n2, no StatefulSets or DaemonSets']);
+  assert.deepEqual(pushedAfter(running('n1', '6.12', 'v1.37.1')), [
+    'Node n1, no StatefulSets or DaemonSets',
+    'Node n2, no StatefulSets or DaemonSets',
+  ]);
 });

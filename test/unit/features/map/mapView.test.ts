@@ -84,7 +84,9 @@ describe('the map of all nodes', () => {
     map.content();
     assert.equal(map.change(), undefined);
     cluster.put('nodes', node('n2', { ready: false }));
-    assert.deepEqual(shown(map.change()?.tiles), ['-/n2: nodeNotReady, Node not ready · no StatefulSets or DaemonSets']);
+    assert.deepEqual(shown(map.change()?.tiles), [
+      '-/n2: nodeNotReady, Node not ready · no StatefulSets or DaemonSets',
+    ]);
     const next = pod('db-1', db, { node: 'n2' });
     cluster.put('pods', next);
     cluster.put('pods', pod('db-2', db));

@@ -130,7 +130,10 @@ describe('Back Up', () => {
       'POSTGRES_REPLICATION_PASSWORD',
       'READER',
     ]);
-    assert.match(textOf(await api.plan(restoring(await fakeBackup()))), /lacks a password of this StatefulSet/);
+    assert.match(
+      textOf(await api.plan(restoring(await fakeBackup()))),
+      /lacks a password of this StatefulSet/,
+    );
   });
 
   it('makes Scale warn, because it may still be running', async () => {

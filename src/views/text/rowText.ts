@@ -67,9 +67,7 @@ export function podsText(count: number): string {
 /** Counts the pods on a node. The pods of other workloads aren't watched, so the total is unknown. */
 export function nodePodsText({ pods, isOfSelection }: PodCount): string {
   if (pods !== 0) return pods === undefined ? '' : podsText(pods);
-  return isOfSelection
-    ? l10n.t('no StatefulSets or DaemonSets in the selected namespaces')
-    : l10n.t('no StatefulSets or DaemonSets');
+  return isOfSelection ? l10n.t('no pods to show in the selected namespaces') : l10n.t('no pods to show');
 }
 
 /** Explains the count of {@link nodePodsText}. */

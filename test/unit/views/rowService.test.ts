@@ -430,15 +430,15 @@ test('the rows of nodes show only the versions that differ between nodes', () =>
     return screen.changes.splice(0).map(({ row }) => row && present(row).accessibilityLabel);
   };
   assert.deepEqual(pushedAfter(running('n1', '6.12')), [
-    'Node n1, kernel 6.12 · no StatefulSets or DaemonSets',
-    'Node n2, kernel 6.8 · no StatefulSets or DaemonSets',
+    'Node n1, kernel 6.12 · no pods to show',
+    'Node n2, kernel 6.8 · no pods to show',
   ]);
   assert.deepEqual(pushedAfter(running('n2', '6.12', 'v1.37.1')), [
-    'Node n1, kubelet v1.37.0 · no StatefulSets or DaemonSets',
-    'Node n2, kubelet v1.37.1 · no StatefulSets or DaemonSets',
+    'Node n1, kubelet v1.37.0 · no pods to show',
+    'Node n2, kubelet v1.37.1 · no pods to show',
   ]);
   assert.deepEqual(pushedAfter(running('n1', '6.12', 'v1.37.1')), [
-    'Node n1, no StatefulSets or DaemonSets',
-    'Node n2, no StatefulSets or DaemonSets',
+    'Node n1, no pods to show',
+    'Node n2, no pods to show',
   ]);
 });

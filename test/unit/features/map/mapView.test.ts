@@ -64,7 +64,7 @@ describe('the map of all nodes', () => {
     const { tiles, labels, groupBy } = cluster.map().content();
     assert.deepEqual(shown(tiles), [
       'a/n1: ready, Ready · 1 pod',
-      'b/n2: nodeNotReady, Node not ready · no StatefulSets or DaemonSets',
+      'b/n2: nodeNotReady, Node not ready · no pods to show',
       'b/n3: podsNotReady, db-1: OOMKilled · 1 pod',
     ]);
     assert.deepEqual(
@@ -84,9 +84,7 @@ describe('the map of all nodes', () => {
     map.content();
     assert.equal(map.change(), undefined);
     cluster.put('nodes', node('n2', { ready: false }));
-    assert.deepEqual(shown(map.change()?.tiles), [
-      '-/n2: nodeNotReady, Node not ready · no StatefulSets or DaemonSets',
-    ]);
+    assert.deepEqual(shown(map.change()?.tiles), ['-/n2: nodeNotReady, Node not ready · no pods to show']);
     const next = pod('db-1', db, { node: 'n2' });
     cluster.put('pods', next);
     cluster.put('pods', pod('db-2', db));

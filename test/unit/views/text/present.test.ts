@@ -424,8 +424,5 @@ test("a node doesn't claim to have no sets if only some namespaces are selected"
       .map((row) => present(row).description)
       .join();
   });
-  assert.deepEqual(texts, [
-    'no StatefulSets or DaemonSets',
-    'no StatefulSets or DaemonSets in the selected namespaces',
-  ]);
+  assert.deepEqual(texts, ['no pods to show', 'no pods to show in the selected namespaces']);
 });

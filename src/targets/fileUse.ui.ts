@@ -11,7 +11,7 @@ export interface Deployed extends Omit<Deployment, 'folder'> {
   /** The URI of the folder. Its fragment tells apart what Flux or Argo CD make of it. This ID is stored. */
   readonly id: string;
   readonly folder: vscode.Uri;
-  /** True if the repository doesn't tell the namespace. `naming` then has the user's choice, if there is one. */
+  /** True if the repository doesn't tell the namespace. `naming` then has the user's choice, if any. */
   readonly asksNamespace: boolean;
   /** Returns the URIs of the files that its build reads. */
   inputs(): readonly string[];

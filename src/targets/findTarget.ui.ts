@@ -238,7 +238,7 @@ function assertKnown(deployed: Deployed | undefined, needs: Needs): void {
   if (deployed && difference && !(keepsNames && needs === 'names')) throw differenceError(deployed);
 }
 
-/** In place of an open conflict, the result of a merge editor has the text of the ancestor. @throws UserError */
+/** In place of an open conflict, a merge editor's result has the ancestor's text. @throws UserError */
 function assertMerged(uris: readonly string[]): void {
   const merging = filesInMergeEditors().find((file) =>
     uris.some((uri) => String(vscode.Uri.parse(uri)) === String(file)),

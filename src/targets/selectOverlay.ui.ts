@@ -7,7 +7,7 @@ interface Deps extends Pick<TargetDeps, 'worker'> {
   readonly overlays: Overlays;
 }
 
-/** *Select Overlay* sets the overlay of a file's CodeLenses and commands in this context, and its namespace. */
+/** *Select Overlay* sets the overlay and namespace of a file's CodeLenses and commands, in this context. */
 export async function selectOverlay({ overlays, worker }: Deps, file?: unknown): Promise<void> {
   if (!(file instanceof vscode.Uri)) return;
   const { context } = await worker.request(stateRequests.where);

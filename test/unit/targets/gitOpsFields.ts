@@ -2,8 +2,8 @@ import { toYaml } from '../../../src/manifests/yaml/scalars.ts';
 import { merged } from '../../../src/plans/model/mergePatch.ts';
 
 // Every field of the `spec` of a Kustomization in Flux's kustomize-controller 1.10.4 and of an Application in
-// Argo CD 3.6.7, from their CustomResourceDefinitions. A field's result also holds for those inside it, unless
-// they are listed.
+// Argo CD 3.6.7, from their CustomResourceDefinitions. A field's result also holds for those inside it,
+// unless they are listed.
 
 /** With `deleted`, only _Delete Manifest Objects_ works, because the names are known. */
 type Result = 'applied' | 'deleted' | 'refused';
@@ -105,7 +105,7 @@ function rows(tool: string, object: object, fields: Fields) {
   return Object.entries(fields).map(([path, [value, result]]) => {
     const field = `spec.${path}`;
     const change = field.split('.').reduceRight((inner, key) => ({ [key]: inner }), value);
-    return { tool, field, result, text: toYaml(merged(object, change as object)) };
+    return { tool, field, result, text: toYaml(merged(object, change)) };
   });
 }
 

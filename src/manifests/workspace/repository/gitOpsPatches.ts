@@ -20,9 +20,9 @@ export interface PossiblePatch {
 export interface PatchSources {
   readonly graph: Graph;
   /** Has at least the files for which {@link isTellingPatch} or `hasGitOps` is true. */
-  manifestAt(uri: string): Manifest | undefined;
+  readonly manifestAt: (uri: string) => Manifest | undefined;
   /** Returns the appliers of a kustomization, or of a manifest that no kustomization lists. */
-  appliersOf(uri: string): readonly Applier[];
+  readonly appliersOf: (uri: string) => readonly Applier[];
 }
 
 /** Returns whether the text of a JSON patch may set an applier's path or patches. */

@@ -4,9 +4,9 @@ import { mapsAt, stringAt } from '../../yaml/nodes.ts';
 import type { Manifest } from '../../yaml/parse.ts';
 import type { ManifestFile } from '../file.ts';
 import { Appliers } from './appliers.ts';
+import { type Deployment, deploymentsAt, isApplied, overlaysOf, type Structure } from './deployments.ts';
 import { GITOPS_GROUPS, hasGitOps } from './gitOps.ts';
 import { isArgoOverride, isTellingPatch } from './gitOpsPatches.ts';
-import { type Deployment, deploymentsAt, isApplied, overlaysOf, type Structure } from './deployments.ts';
 import { Graph, type Listing } from './graph.ts';
 import {
   changesNothing,

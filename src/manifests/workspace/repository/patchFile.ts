@@ -6,8 +6,8 @@ import { folderOf, foldersAbove, keyOf } from './uris.ts';
 
 /**
  * Returns whether a file is a patch, even if no kustomization lists it. Applied alone, it would replace the
- * object that it is meant to change. A file beside a kustomization counts, unless it is known to patch nothing
- * there.
+ * object that it is meant to change. A file beside a kustomization counts, unless it is known to patch
+ * nothing there.
  * @param manifestAt takes a URI in the spelling of {@link keyOf}
  */
 export function isPatchFile(

@@ -3,7 +3,7 @@ import { ifForbidden } from '../base/errors.ts';
 import { askText, pick } from '../host/quickInput.ts';
 import type { WorkerClient } from '../host/workerClient.ts';
 import { stateRequests } from '../state/protocol.ts';
-import type { Deployed } from './fileUse.ui.ts';
+import { type Deployed, withNamespace } from './fileUse.ui.ts';
 import { differenceText, overlayName } from './names.ui.ts';
 
 /**
@@ -14,15 +14,19 @@ export async function askNamespace(
   deployed: Deployed,
   worker: Pick<WorkerClient, 'request'>,
   context: string,
-): Promise<string> {
+): Promise<Deployed> {
   const title = vscode.l10n.t('Select the namespace of {0} in {1}', overlayName(deployed.folder), context);
   const [reason, last] = [differenceText(deployed), deployed.naming.namespace];
   const known = await worker.request(stateRequests.namespaces).catch(ifForbidden(undefined));
-  if (!known) return askText({ title, prompt: reason, value: last ?? '', validate: namespaceFault });
+  if (!known)
+    return withNamespace(
+      deployed,
+      await askText({ title, prompt: reason, value: last ?? '', validate: namespaceFault }),
+    );
   const choices = known
     .toSorted((a, b) => Number(b === last) - Number(a === last))
     .map((label) => ({ label, description: label === last ? vscode.l10n.t('selected') : '' }));
-  return (await pick(choices, { title, placeHolder: reason })).label;
+  return withNamespace(deployed, (await pick(choices, { title, placeHolder: reason })).label);
 }
 
 export function namespaceFault(name: string): string | undefined {

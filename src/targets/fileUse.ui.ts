@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 import type { Deployment } from '../manifests/workspace/repository/deployments.ts';
 import { modelOf } from '../manifests/workspace/repository/model.ts';
-import { UNCHANGED, UNKNOWN } from '../manifests/workspace/repository/naming.ts';
+import { inAnyNamespace } from '../manifests/workspace/repository/naming.ts';
 import { isPatchFile } from '../manifests/workspace/repository/patchFile.ts';
 import { folderOf, keyOf } from '../manifests/workspace/repository/uris.ts';
 
@@ -66,20 +66,25 @@ function identify(
   remembered: readonly string[],
 ): Pick<Deployed, 'id' | 'folder' | 'naming' | 'asksNamespace'> {
   const folder = vscode.Uri.parse(written);
-  if (naming.isCertain) {
-    const { prefix, namespace, defaultNamespace, suffix } = naming;
-    const mark = [namespace ?? defaultNamespace, prefix, suffix].filter(Boolean).join('_');
+  const { prefix, namespace, defaultNamespace, suffix, isCertain } = naming;
+  const mark = [isCertain && (namespace ?? defaultNamespace), prefix, suffix].filter(Boolean).join('_');
+  if (isCertain)
     return {
       id: mark === '' ? String(folder) : `${String(folder)}#${mark}`,
       folder,
       naming,
       asksNamespace: false,
     };
-  }
-  const start = `${String(folder)}#?`;
-  const id = remembered.find((one) => one.startsWith(start) && one !== start) ?? start;
-  const namespace = id.slice(start.length);
-  return { id, folder, naming: namespace ? { ...UNCHANGED, namespace } : UNKNOWN, asksNamespace: true };
+  const start = `${String(folder)}#${mark}?`;
+  const chosen = remembered.find((one) => one.startsWith(start) && one !== start)?.slice(start.length);
+  const unknown = { id: start, folder, naming: inAnyNamespace(naming), asksNamespace: true };
+  return chosen === undefined ? unknown : withNamespace(unknown, chosen);
+}
+
+/** Returns a deployment with the namespace that the user has chosen for it. */
+export function withNamespace<T extends Pick<Deployed, 'id' | 'naming'>>(deployed: T, namespace: string): T {
+  const id = deployed.id.slice(0, deployed.id.lastIndexOf('?') + 1) + namespace;
+  return { ...deployed, id, naming: { ...deployed.naming, namespace, isCertain: true } };
 }
 
 /** Nothing takes the place of a choice that has disappeared, as on another branch, or no longer fits. */

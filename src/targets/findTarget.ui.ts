@@ -24,7 +24,14 @@ import {
   urisInFront,
   workingFileOf,
 } from './tabs.ui.ts';
-import { type FileSource, MANIFEST_FILE, type Needs, type Source, type Target } from './target.ui.ts';
+import {
+  type FileSource,
+  MANIFEST_FILE,
+  type Needs,
+  type Origin,
+  type Source,
+  type Target,
+} from './target.ui.ts';
 
 export interface TargetDeps {
   readonly worker: Pick<WorkerClient, 'request'>;
@@ -141,6 +148,7 @@ async function ofTab(
   if (uri.scheme === renderedScheme) return ofOutput(deps, uri, command);
   // A diff keeps the cluster that it shows, also after the user has selected another context.
   const compared = deps.differences.targetOf(uri);
+  if (compared) await assertStillDeployed(deps, compared, command.needs ?? 'values');
   return compared && { ...compared, isIndirect: true };
 }
 
@@ -205,11 +213,8 @@ async function ofFiles(
     where.context,
     isExact ? selection[0] : undefined,
   );
-  for (const deployed of deployments) assertKnown(deployed, needs);
-  assertMerged([
-    ...files.map(({ uri }) => String(uri)),
-    ...deployments.flatMap((one) => one?.inputs() ?? []),
-  ]);
+  const origins = files.map(({ uri }, i) => ({ file: uri, deployed: deployments[i] }));
+  for (const origin of origins) assertKnown(origin, needs);
   const stated = deployments.map((one) => one?.naming.namespace ?? one?.naming.defaultNamespace);
   const namespace = stated.find(Boolean) ?? where.namespace;
   const sources = files.map((file, i): Source => {
@@ -226,16 +231,43 @@ async function ofFiles(
   });
   return {
     sources: [...new Map(sources.map((source) => [String(source.uri), source])).values()],
+    origins,
     where: { ...where, namespace },
     isIndirect,
   };
 }
 
-/** @throws UserError if Flux or Argo CD may change what the command needs */
-function assertKnown(deployed: Deployed | undefined, needs: Needs): void {
+/** @throws UserError if Flux or Argo CD may change what the command needs, or a merge is open */
+function assertKnown({ file, deployed }: Origin, needs: Needs): void {
+  assertMerged([String(file), ...(deployed ? [...deployed.inputs(), ...deployed.definedIn] : [])]);
   const difference = deployed?.difference;
   const keepsNames = difference?.type === 'field' && difference.effect === 'values';
   if (deployed && difference && !(keepsNames && needs === 'names')) throw differenceError(deployed);
+}
+
+/** A diff can stay open while a pull changes how its files are deployed. @throws UserError if it has */
+async function assertStillDeployed(
+  { overlays }: TargetDeps,
+  { origins, where }: Target,
+  needs: Needs,
+): Promise<void> {
+  const summaryOf = (one: Deployed | undefined): string => JSON.stringify([one?.id, one?.naming, one?.steps]);
+  for (const { file, deployed: before } of origins) {
+    const use = await overlays.useOf(file, where.context);
+    const all = use.type === 'deployed' ? use.all : [];
+    const deployed = all.find(({ id }) => id === before?.id) ?? all[0];
+    if (use.type === 'strayPatch' || summaryOf(deployed) !== summaryOf(before)) {
+      throw new UserError({
+        code: 'invalid',
+        message: vscode.l10n.t(
+          '{0} is deployed in another way than when it was compared.',
+          vscode.workspace.asRelativePath(file),
+        ),
+        remedy: vscode.l10n.t('Open the file, and run the command there.'),
+      });
+    }
+    assertKnown({ file, deployed }, needs);
+  }
 }
 
 /** In place of an open conflict, a merge editor's result has the ancestor's text. @throws UserError */

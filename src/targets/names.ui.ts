@@ -41,6 +41,8 @@ export function differenceText({ folder, difference, tool = 'Flux' }: Deployed):
       );
     case 'patch':
       return vscode.l10n.t('A patch in {0} may change how {1} deploys {2}.', file, tool, name);
+    case 'other':
+      return vscode.l10n.t('{0} may change how {1} deploys {2}.', file, tool, name);
     case 'field':
       if (difference.effect === 'variable')
         return vscode.l10n.t(

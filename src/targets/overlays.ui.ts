@@ -46,8 +46,11 @@ export class Overlays extends DisposableStore {
   }
 
   async useOf(file: vscode.Uri, context = this.context): Promise<FileUse> {
-    const [use = { type: 'plain' }] = await this.#usesOf([file], context, await this.#deps.manifests(false));
-    return use;
+    const find = async (isComplete: boolean): Promise<FileUse> =>
+      (await this.#usesOf([file], context, await this.#deps.manifests(isComplete)))[0] ?? { type: 'plain' };
+    const use = await find(false);
+    // In a large workspace, the patch of an applier may not have been read yet.
+    return use.type === 'deployed' && use.all.some(({ tool }) => tool) ? find(true) : use;
   }
 
   async #usesOf(
@@ -120,11 +123,10 @@ export class Overlays extends DisposableStore {
     context: string,
   ): Promise<Deployed> {
     const { askNamespace } = await import('./askNamespace.ui.ts');
-    const namespace = await askNamespace(deployed, worker, context);
-    const id = `${String(deployed.folder)}#?${namespace}`;
-    await this.#deps.choices.preferOverlay(context, id);
+    const chosen = await askNamespace(deployed, worker, context);
+    await this.#deps.choices.preferOverlay(context, chosen.id);
     this.#changed.fire();
-    return { ...deployed, id, naming: { ...deployed.naming, namespace, isCertain: true } };
+    return chosen;
   }
 
   /** Asks for one of a file's deployments, and remembers it. @throws UserError (`cancelled`) */

@@ -1,6 +1,7 @@
 import type * as vscode from 'vscode';
 import type { FluxStep } from '../manifests/workspace/repository/deployments.ts';
 import type { Where } from '../state/protocol.ts';
+import type { Deployed } from './fileUse.ui.ts';
 
 /** The files that `kubectl apply -f` reads from a folder. */
 export const MANIFEST_FILE = /\.(?:ya?ml|json)$/i;
@@ -36,9 +37,16 @@ export interface OverlaySource extends Applied {
 
 export type Source = FileSource | OverlaySource;
 
+/** A file that the user has selected, with the deployment for which it stands. */
+export interface Origin {
+  readonly file: vscode.Uri;
+  readonly deployed: Deployed | undefined;
+}
+
 /** What a command acts on. It has no contents: a command reads the sources when it runs. */
 export interface Target {
   readonly sources: readonly Source[];
+  readonly origins: readonly Origin[];
   readonly where: Where;
   /** True if the user has neither selected the sources nor has them in front. */
   readonly isIndirect: boolean;

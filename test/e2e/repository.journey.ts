@@ -59,6 +59,11 @@ journey(
     await branch('renamed', 'shop/base/web.yaml', web('api'));
     await branch('settings', 'shop/base/settings.env', 'LEVEL=debug\n');
     await branch('variable', 'clusters/shop.yaml', shop('two'));
+    for (const path of ['shop/base', 'clusters/shop.yaml']) {
+      git('switch', '--create', `without/${path}`, 'main');
+      git('rm', '-r', path);
+      git('commit', '--message', 'Remove');
+    }
     git('switch', 'main');
     const output = (expected: RegExp): Promise<void> =>
       untilPasses(async () => {
@@ -83,8 +88,15 @@ journey(
     await errors(window, /^$/);
     git('switch', 'variable');
     await output(/LEVEL: info[^]*app:two/);
-    git('switch', 'main');
-    await output(/app:one/);
+    for (const [path, expected] of Object.entries({
+      'shop/base': /^#.*base/,
+      'clusters/shop.yaml': /app:\$\{TAG\}/,
+    })) {
+      git('switch', `without/${path}`);
+      await output(expected);
+      git('switch', 'main');
+      await output(/app:one/);
+    }
 
     await window.command('workbench.action.closeAllEditors');
     await window.openView('Kube Sets');

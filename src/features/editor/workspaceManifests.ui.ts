@@ -138,10 +138,6 @@ export class WorkspaceManifests extends DisposableStore {
     return this.#files.values();
   }
 
-  textOf(file: vscode.Uri): string | undefined {
-    return this.#files.get(file.toString())?.manifest.text;
-  }
-
   /**
    * Reads the files that contain this text but aren't indexed, such as large ones, JSON manifests, and the
    * files of generators.

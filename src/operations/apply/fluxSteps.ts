@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { decodeText } from '../../base/text.ts';
-import { decodeBase64 } from '../../manifests/schema/formats/base64.ts';
+import { base64Stop, decodeBase64 } from '../../manifests/schema/formats/base64.ts';
 import { mapAt, pathOf, walk, type YamlNode } from '../../manifests/yaml/nodes.ts';
 import type { KubeObject } from '../../manifests/yaml/parse.ts';
 import { invalidError } from '../../plans/model/errors.ts';
@@ -47,8 +47,9 @@ function textsOf(node: YamlNode): readonly string[] {
 /** A generator encodes an encrypted file, which Flux decrypts before the build or after it. */
 function isEncrypted({ kind, node }: KubeObject): boolean {
   const encoded = kind === 'Secret' ? (mapAt(node, 'data')?.entries ?? []) : [];
-  const decoded = encoded.flatMap(({ value }) =>
-    textsOf(value).map((text) => decodeText(decodeBase64(text))),
-  );
+  const decoded = encoded
+    .flatMap(({ value }) => textsOf(value))
+    .filter((text) => base64Stop(text) === undefined)
+    .map((text) => decodeText(decodeBase64(text)));
   return [...walk(node).flatMap(textsOf), ...decoded].some((text) => text.includes('ENC[AES256_GCM,'));
 }

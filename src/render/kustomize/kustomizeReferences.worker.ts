@@ -40,7 +40,7 @@ export interface References {
   readonly remote: readonly string[];
   /** The YAML files. A kustomization comes before the files that it refers to. */
   readonly sources: readonly SourceFile[];
-  /** The URIs of all local files. */
+  /** The URIs of all local files, including those that would be read if they existed. */
   readonly files: readonly string[];
   /** Why `remote` may be incomplete. */
   readonly uncertainty?: string | undefined;
@@ -104,6 +104,7 @@ class Walk {
     if (text !== undefined && hasPlugins) this.#notePlugins(text, path);
     for (const name of text === undefined ? kustomizationNames : []) {
       const file = join(path, name);
+      this.#expect(file);
       const roots = this.#parse((await this.#read(file)) ?? '', file);
       if (hasPlugins && roots.some(changesObjects))
         this.uncertainty ??= l10n.t('{0} can change what a generator or transformer loads', file);
@@ -122,9 +123,14 @@ class Walk {
     if (REMOTE.test(target) && (/:|^[\\/]/.test(target) || !(await ifReadable(stat(path)))))
       return void this.remote.add(target);
     const real = await this.#boundary.resolve(path);
-    if (real === undefined) return;
     const known = resolve(folder, target);
+    if (real === undefined) return this.#expect(known, join(known, 'kustomization.yaml'));
     await this.visit((await this.#boundary.resolve(known)) === real ? known : real, hasPlugins);
+  }
+
+  /** The output must follow when a missing file or base appears. */
+  #expect(...paths: readonly string[]): void {
+    for (const path of paths) this.files.add(pathToFileURL(path).href);
   }
 
   /** Plugins load only files, and Kustomize rejects those outside its folder, even behind links. */

@@ -80,6 +80,11 @@ const table: Readonly<Record<string, Row>> = {
     front: [`${diffScheme}:live/a.yaml`, `${diffScheme}:compared/a.yaml`],
     target: 'file a.yaml → dev/shop',
   },
+  'the diff of a manifest that Flux has come to deploy': {
+    files: { 'db/a.yaml': set('a'), 'sync.yaml': flux('path: db, postBuild: {substitute: {A: b}}') },
+    front: [`${diffScheme}:live/a.yaml`, `${diffScheme}:compared/a.yaml`],
+    target: /db\/a\.yaml is deployed in another way/,
+  },
   'the diff of staged changes, or of a commit': {
     files: { 'a.yaml': set('a') },
     front: ['git:a.yaml', 'git:a.yaml'],
@@ -328,9 +333,25 @@ const table: Readonly<Record<string, Row>> = {
     front: 'dev/kustomization.yaml',
     target: 'overlay dev (moved to books) → prod/books',
   },
+  'an overlay that Flux moves as part of a list with labels': {
+    files: {
+      ...both,
+      'all/kustomization.yaml': 'resources: [../dev, ../prod]\nlabels: [{pairs: {a: b}}]',
+      'sync.yaml': flux('path: all, targetNamespace: books'),
+    },
+    front: 'dev/kustomization.yaml',
+    target: /^all\/kustomization\.yaml may change how Flux deploys dev/,
+  },
+  'a folder whose Application is in a merge editor': {
+    files: { 'db/a.yaml': set('a'), 'app.yaml': argo('db', 'one') },
+    selected: ['db/a.yaml'],
+    merging: 'app.yaml',
+    target: /app\.yaml is open in the merge editor/,
+  },
   'a kustomization that Argo CD reads as plain files': {
     files: { ...base, 'app.yaml': argo('base, directory: {recurse: true}', 'one') },
     front: 'base/web.yaml',
+    deletes: true,
     target: /sets spec\.source\.directory/,
   },
   'a folder whose Application is patched, whichever namespace the user has chosen': {
@@ -395,6 +416,7 @@ const table: Readonly<Record<string, Row>> = {
 };
 
 const compared = {
+  origins: [{ file: uriOf('db/a.yaml') }],
   sources: [{ type: 'file', uri: uriOf('a.yaml') }],
   where: { context: 'dev', server: 'https://dev', namespace: 'shop' },
 };

@@ -103,3 +103,14 @@ test("asks for a patched Application's namespace, and keeps the answer while a C
   const elsewhere = await overlays.useOf(file, 'dev');
   assert.equal(elsewhere.type === 'deployed' && elsewhere.chosen?.naming.isCertain, false);
 });
+
+test("a chosen namespace doesn't make a set lose its suffix", async () => {
+  const { shown, targets } = open({
+    ...web,
+    'sync.yaml':
+      'apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nspec: {path: app, nameSuffix: -eu, components: [a]}',
+  });
+  fake.answers = ['prod'];
+  assert.equal((await targets.resolve({ file, manifest: written })).manifest.name, 'web-eu');
+  assert.equal(await shown(), 'prod/web-eu');
+});

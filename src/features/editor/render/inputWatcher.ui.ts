@@ -2,27 +2,51 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../base/disposable.ts';
 import { memo } from '../../../base/memo.ts';
 import { pendingWork } from '../../../base/pendingWork.ts';
-import { decodeText } from '../../../base/text.ts';
-import { ifFound } from '../../../host/files.ts';
+import { type Clock, Throttle } from '../../../base/timers.ts';
 import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
 import { inputsOf, type Rendering } from './rendering.ui.ts';
+
+/** The interval (ms) at which the index is searched for changed objects. It reports each file of a pull. */
+const INTERVAL = 200;
 
 /** The objects that count for a build wherever they are: Flux's sources, its variables, and the appliers. */
 const SHARED_OBJECT = /(?:source|kustomize)\.toolkit\.fluxcd\.io\/v|argoproj\.io\/v|^kind: ConfigMap/m;
 
-/** @param isShared true if builds may refer to the file's objects by name */
-type Listener = (file: vscode.Uri, isShared: boolean) => void;
+interface Deps {
+  readonly workspace: Pick<WorkspaceManifests, 'files' | 'onDidChange'>;
+  readonly clock: Clock;
+  /** @param isShared true for the further report of a file whose objects builds may refer to by name */
+  changed(file: vscode.Uri, isShared: boolean): void;
+}
 
 /** Reports the changes of files that outputs may be made from, by the editor, Git or any other program. */
-export class InputWatcher implements Disposable {
-  readonly #workspace: Pick<WorkspaceManifests, 'textOf'>;
-  readonly #listener: Listener;
+export class InputWatcher extends DisposableStore {
+  readonly #deps: Deps;
   /** By what they watch. */
   readonly #watchers = new Map<string, Disposable>();
 
-  constructor(workspace: Pick<WorkspaceManifests, 'textOf'>, listener: Listener) {
-    this.#workspace = workspace;
-    this.#listener = listener;
+  constructor(deps: Deps) {
+    super();
+    this.#deps = deps;
+    let before = this.#sharedTexts();
+    const compare = (): void => {
+      const now = this.#sharedTexts();
+      for (const uri of new Set([...before.keys(), ...now.keys()]))
+        if (before.get(uri) !== now.get(uri)) deps.changed(vscode.Uri.parse(uri), true);
+      before = now;
+    };
+    const throttle = this.add(new Throttle(pendingWork.trackTimers(deps.clock), INTERVAL, compare));
+    this.add(deps.workspace.onDidChange(() => throttle.request()));
+    // A watcher can be late, and the user may have excluded a folder from it.
+    this.add(vscode.workspace.onDidSaveTextDocument(({ uri }) => deps.changed(uri, false)));
+    this.add({ dispose: () => this.watch([]) });
+  }
+
+  #sharedTexts(): ReadonlyMap<string, string> {
+    const shared = [...this.#deps.workspace.files].filter(({ manifest }) =>
+      SHARED_OBJECT.test(manifest.text),
+    );
+    return new Map(shared.map(({ uri, manifest }) => [uri, manifest.text]));
   }
 
   /** Watches the workspace, and the inputs outside of it. Without renderings, it watches nothing. */
@@ -48,23 +72,9 @@ export class InputWatcher implements Disposable {
 
   #start(pattern: vscode.GlobPattern): Disposable {
     const store = new DisposableStore();
-    const changed = (file: vscode.Uri): void => void pendingWork.track(this.#report(file));
     const watcher = store.add(vscode.workspace.createFileSystemWatcher(pattern));
     for (const event of [watcher.onDidChange, watcher.onDidCreate, watcher.onDidDelete])
-      store.add(event(changed));
-    // A watcher can be late, and the user may have excluded a folder from it.
-    if (pattern === '**') store.add(vscode.workspace.onDidSaveTextDocument(({ uri }) => changed(uri)));
+      store.add(event((file) => this.#deps.changed(file, false)));
     return store;
-  }
-
-  async #report(file: vscode.Uri): Promise<void> {
-    if (!/\.ya?ml$/.test(file.path)) return this.#listener(file, false);
-    const before = this.#workspace.textOf(file) ?? '';
-    const now = await ifFound(vscode.workspace.fs.readFile(file).then(decodeText));
-    this.#listener(file, SHARED_OBJECT.test(`${before}\n${now}`));
-  }
-
-  dispose(): void {
-    this.watch([]);
   }
 }

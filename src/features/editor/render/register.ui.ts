@@ -3,6 +3,7 @@ import { type Disposable, DisposableStore } from '../../../base/disposable.ts';
 import { Emitter, type Event } from '../../../base/emitter.ts';
 import { logText } from '../../../base/errors.ts';
 import { pendingWork } from '../../../base/pendingWork.ts';
+import { Throttle } from '../../../base/timers.ts';
 import { renderedScheme } from '../../../host/contributions.ts';
 import { withPlainErrors } from '../../../host/errors.ts';
 import type { ManifestFile } from '../../../manifests/workspace/file.ts';
@@ -10,6 +11,9 @@ import { isKustomization } from '../../../manifests/yaml/kustomization.ts';
 import { needsRendering } from '../../../render/gitops/releaseKinds.ts';
 import { findChartFolder, hasChartValues, isValuesFile } from '../../../targets/chartFiles.ui.ts';
 import type { Renderings, RenderingsDeps } from './renderings.ui.ts';
+
+/** The interval (ms) at which files on disk lead to other renderings. A pull changes many in turn. */
+const FOLLOW_INTERVAL = 1000;
 
 export interface RenderingsLoader extends Disposable {
   readonly loaded: Renderings | undefined;
@@ -67,7 +71,10 @@ export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): Rende
   store.add(vscode.window.onDidChangeVisibleTextEditors(followVisible));
   store.add(cluster.onDidChange(followVisible));
   // Other overlays may use a file by now.
-  store.add(workspace.onDidChange(followVisible));
+  const followLater = store.add(
+    new Throttle(pendingWork.trackTimers(deps.clock), FOLLOW_INTERVAL, followVisible),
+  );
+  store.add(workspace.onDidChange(() => followLater.request()));
   const updatePalette = (): void => void pendingWork.track(setContextKeys(deps, loaded));
   store.add(vscode.window.onDidChangeActiveTextEditor(updatePalette));
   store.add(vscode.workspace.onDidSaveTextDocument(updatePalette));

@@ -319,12 +319,11 @@ function chosenRelease(
   return more.length === 0 ? only : undefined;
 }
 
-/** The sources are unknown at first and after an error, so any file or folder may be one. */
+/** The sources are unknown at first and after an error, so any YAML file may be one. */
 export function usesFile(rendering: Rendering, file: vscode.Uri): boolean {
-  const { output } = rendering;
-  const mayBeMissing =
-    (!output || output.error !== undefined) && /\/[^./]+$|\.(?:ya?ml|json|env)$/.test(file.path);
-  return isInputOf(rendering, file) || (mayBeMissing && !/\/(?:\.git|node_modules)\//.test(file.path));
+  const { input, output } = rendering;
+  const isOutside = !file.path.startsWith(`${input.uri.path}/`);
+  return isInputOf(rendering, file) || (!output && isOutside && /\.ya?ml$/.test(file.path));
 }
 
 /** Returns the folder or file of a rendering, and the files that it has read. */

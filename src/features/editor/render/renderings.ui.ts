@@ -77,7 +77,7 @@ export class Renderings extends DisposableStore {
     super();
     this.#deps = deps;
     this.#watcher = this.add(
-      new InputWatcher(deps.workspace, (file, isShared) => this.#changed(file, isShared)),
+      new InputWatcher({ ...deps, changed: (file, isShared) => this.#changed(file, isShared) }),
     );
     const cluster = (): string => [deps.cluster.live?.context, deps.cluster.live?.server].join(' ');
     let connected = cluster();
@@ -139,15 +139,14 @@ export class Renderings extends DisposableStore {
 
   #changed(file: vscode.Uri, isShared: boolean): void {
     for (const entry of this.#entries.values()) {
-      const isAffected = isShared && entry.rendering.input.type !== 'chart';
       const isUsed = usesFile(entry.rendering, file);
-      if (!isAffected && !isUsed) continue;
+      if (isShared ? isUsed || entry.rendering.input.type === 'chart' : !isUsed) continue;
       entry.changed.push(file);
       entry.delay?.dispose();
       entry.delay = pendingWork
         .trackTimers(this.#deps.clock)
         .after(
-          isUsed ? DELAY : SHARED_DELAY,
+          entry.changed.some((one) => usesFile(entry.rendering, one)) ? DELAY : SHARED_DELAY,
           () => void pendingWork.track(entry.rendering.filesChanged(entry.changed.splice(0))),
         );
     }

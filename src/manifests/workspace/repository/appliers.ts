@@ -4,8 +4,11 @@ import type { ManifestFile } from '../file.ts';
 import { mayBeAt } from './checkout.ts';
 import { type Applier, appliersIn, isRoot } from './gitOps.ts';
 import { isArgoOverride, patchesOf, type PatchSources, type PossiblePatch } from './gitOpsPatches.ts';
-import { UNKNOWN } from './naming.ts';
+import { inAnyNamespace } from './naming.ts';
 import { folderOf, foldersAbove, keyOf } from './uris.ts';
+
+type Patches = ReadonlyMap<Applier, readonly PossiblePatch[]>;
+type Cause = Pick<PossiblePatch, 'type' | 'file'>;
 
 /** Finds the appliers of files and folders. One that a patch may target has no known fields. */
 export class Appliers {
@@ -19,33 +22,40 @@ export class Appliers {
     uris: readonly string[],
     sources: Omit<PatchSources, 'appliersOf'>,
   ) {
-    const written = appliersIn(files);
-    const known = written.length === 0 ? [] : uris.map(keyOf);
+    const isPatch = ({ file }: Applier): boolean =>
+      sources.graph.listingsOf(file.uri).some(({ role }) => role === 'patch');
+    const all = appliersIn(files);
+    const written = all.filter((applier) => !isPatch(applier));
+    const known = all.length === 0 ? [] : uris.map(keyOf);
     this.#withKustomization = new Set(known.filter(isKustomization).map(folderOf));
     this.#folders = new Set(
       [...new Set(known.map(folderOf))].flatMap((folder) => [folder, ...foldersAbove(folder)]),
     );
-    this.#index(written);
-    const patches = findPatches(written, { ...sources, appliersOf: (uri) => this.of(uri)?.appliers ?? [] });
+    const search = (parents: readonly Applier[]): Patches => {
+      this.#index(parents);
+      return findPatches(written, { ...sources, appliersOf: (uri) => this.of(uri)?.appliers ?? [] });
+    };
+    const first = search(written);
+    // In a folder that a patch gives it, an applier may patch further ones.
+    const moved = written.flatMap((applier) => atPossiblePaths(applier, first.get(applier) ?? []));
+    const patches = moved.length > written.length ? search(moved) : first;
     const overrides = new Map(known.filter(isArgoOverride).map((uri) => [folderOf(uri), uri]));
-    this.#index(
-      written.flatMap((applier) => {
+    const overrideOf = (applier: Applier): Cause | undefined => {
+      const file =
+        applier.tool === 'Argo CD' && overrides.size > 0 && overrides.get(this.#folderOf(applier) ?? '');
+      return file ? { type: 'patch', file } : undefined;
+    };
+    this.#index([
+      ...written.flatMap((applier) => {
         const own = patches.get(applier) ?? [];
-        const isOverridden = applier.tool === 'Argo CD' && overrides.size > 0;
-        const file =
-          own[0]?.file ?? (isOverridden ? overrides.get(this.#folderOf(applier) ?? '') : undefined);
-        if (file === undefined) return applier;
-        const difference = { type: 'patch', file } as const;
-        const paths = new Set([applier.path, ...own.flatMap((patch) => patch.paths)]);
-        return [...paths].map((path) => ({
-          ...applier,
-          path,
-          naming: UNKNOWN,
-          difference,
-          selects: () => true,
-        }));
+        const cause = own[0] ?? overrideOf(applier);
+        return cause ? atPossiblePaths(applier, own).map((one) => unknown(one, cause)) : applier;
       }),
-    );
+      // The object of a patch may come from a remote base. A patch without a path says nothing about the root.
+      ...all
+        .filter((applier) => isPatch(applier) && !isRoot(applier.path ?? ''))
+        .map((applier) => unknown(applier, { type: 'patch', file: applier.file.uri })),
+    ]);
   }
 
   #index(appliers: readonly Applier[]): void {
@@ -86,31 +96,44 @@ export class Appliers {
  */
 function candidatesFor({ file: { uri, checkout }, path, urls }: Applier): readonly string[] {
   const isElsewhere = checkout && urls.length > 0 && !urls.some((url) => mayBeAt(checkout, url));
-  if (isElsewhere || (!checkout && isRoot(path))) return [];
+  if (path === undefined || isElsewhere || (!checkout && isRoot(path))) return [];
   return foldersAbove(uri)
     .filter((folder) => keyOf(folder).length >= keyOf(checkout?.root ?? '').length)
     .flatMap((folder) => uriOfPath(`./${path}/`.replace(/\/+/g, '/'), `${folder}/`) ?? [])
     .map((found) => keyOf(folderOf(found)));
 }
 
+function atPossiblePaths(applier: Applier, patches: readonly PossiblePatch[]): readonly Applier[] {
+  const urls = patches.some(({ maySetSource }) => maySetSource) ? [] : applier.urls;
+  const paths = new Set([applier.path, ...patches.flatMap((patch) => patch.paths)]);
+  return [...paths].map((path) => ({ ...applier, path, urls }));
+}
+
+function unknown(applier: Applier, { type, file }: Cause): Applier {
+  return {
+    ...applier,
+    naming: inAnyNamespace(applier.naming),
+    difference: { type, file },
+    selects: () => true,
+  };
+}
+
 /** An applier that may get patches of its own may pass them on to the appliers that it deploys. */
-function findPatches(
-  appliers: readonly Applier[],
-  sources: PatchSources,
-): ReadonlyMap<Applier, readonly PossiblePatch[]> {
+function findPatches(appliers: readonly Applier[], sources: PatchSources): Patches {
   const found = new Map<Applier, PossiblePatch[]>();
-  const children = new Map<Applier, Applier[]>();
+  // By the parent's object, because that has an applier for each of its paths.
+  const children = new Map<Applier['object'], Applier[]>();
   const passing = new Map<Applier, PossiblePatch>();
   for (const applier of appliers) {
     const { patches, parents } = patchesOf(applier, sources);
     found.set(applier, [...patches]);
-    for (const parent of parents) addTo(children, parent, applier);
+    for (const parent of parents) addTo(children, parent.object, applier);
     const adding = patches.find(({ mayAddPatches }) => mayAddPatches);
-    if (adding) passing.set(applier, { ...adding, paths: [] });
+    if (adding) passing.set(applier, { ...adding, paths: [], maySetSource: false });
   }
   // The loop also visits the appliers that it adds.
   for (const [parent, patch] of passing) {
-    for (const child of children.get(parent) ?? []) {
+    for (const child of children.get(parent.object) ?? []) {
       addTo(found, child, patch);
       if (!passing.has(child)) passing.set(child, patch);
     }

@@ -4,7 +4,7 @@ import type { Appliers } from './appliers.ts';
 import { type Applier, type Difference, gravest } from './gitOps.ts';
 import type { Graph } from './graph.ts';
 import { changesNothing, isBuildable, type Layer } from './layer.ts';
-import { type Naming, UNCHANGED } from './naming.ts';
+import { inAnyNamespace, type Naming, UNCHANGED, UNKNOWN } from './naming.ts';
 import { folderOf, keyOf } from './uris.ts';
 
 // Decides which kustomizations are meant to reach a cluster, and which are merely parts of those.
@@ -26,6 +26,8 @@ export interface Deployment {
   readonly difference?: Difference | undefined;
   /** The steps of Flux that change only some objects: those with variables, and encrypted ones. */
   readonly steps: readonly FluxStep[];
+  /** The URIs of the files of that tool's objects. */
+  readonly definedIn: readonly string[];
 }
 
 export interface Structure {
@@ -39,46 +41,54 @@ export function deploymentsAt(structure: Structure, uri: string, layer?: Layer):
   const folder = layer ? folderOf(uri) : found?.folder;
   if (folder === undefined) return [];
   const uses =
-    found?.appliers.map((applier) => ({ applier, naming: namingOver(layer, applier) })) ??
-    usesThroughOthers(structure, layer);
+    found?.appliers.map((applier) => directUse(applier, layer)) ?? usesThroughOthers(structure, layer);
   const common = { folder, isKustomization: layer !== undefined };
-  if (uses.length === 0) return [{ ...common, tool: undefined, naming: UNCHANGED, steps: [] }];
+  if (uses.length === 0) return [{ ...common, tool: undefined, naming: UNCHANGED, steps: [], definedIn: [] }];
   // Appliers with the same names may be for different clusters, and each of these may be the one in use.
   return [...Map.groupBy(uses, ({ naming }) => JSON.stringify(naming))].map(([, same]) => ({
     ...common,
     tool: same[0]?.applier.tool,
     naming: same[0]?.naming ?? UNCHANGED,
-    difference: gravest(
-      same.flatMap(({ applier }) => [applier.difference, layer && skipsKustomize(applier)]),
-    ),
+    difference: gravest(same.map(({ difference }) => difference)),
+    definedIn: same.map(({ applier }) => applier.file.uri),
     steps: FLUX_STEPS.filter((step) => same.some(({ applier }) => mapAt(applier.spec, step)?.entries.length)),
   }));
 }
 
-function skipsKustomize({ directoryField: field, file }: Applier): Difference | undefined {
-  return field === undefined ? undefined : { type: 'field', field, effect: 'names', file: file.uri };
+/** What one applier does to a folder. */
+interface Use extends Pick<Applier, 'naming' | 'difference'> {
+  readonly applier: Applier;
+}
+
+function directUse(applier: Applier, layer: Layer | undefined): Use {
+  const { directoryField: field, difference, file } = applier;
+  if (!layer || field === undefined) return { applier, naming: namingOver(layer, applier), difference };
+  return {
+    applier,
+    naming: UNKNOWN,
+    difference: { type: 'field', field, effect: 'unknown', file: file.uri },
+  };
 }
 
 /**
- * Returns the appliers that deploy a kustomization as a part of others. They decide about its names only if
- * those others merely collect it: an overlay of it is a deployment of its own.
+ * Returns the appliers that deploy a kustomization as a part of others. If those others change objects, the
+ * part may also be deployed by itself, so the namespace is known only if the applier leaves it.
  */
-function usesThroughOthers(
-  structure: Structure,
-  layer: Layer | undefined,
-): readonly { readonly applier: Applier; readonly naming: Naming }[] {
+function usesThroughOthers(structure: Structure, layer: Layer | undefined): readonly Use[] {
   if (!layer) return [];
   const { graph, appliers } = structure;
   const collectors = new Set(graph.above([layer], changesNothing));
+  const use = (applier: Applier, above: Layer): Use => {
+    const direct = directUse(applier, above);
+    const { namespace, defaultNamespace } = direct.naming;
+    const moves = namespace ?? (layer.naming.namespace === undefined ? defaultNamespace : undefined);
+    if (collectors.has(above) || moves === undefined) return direct;
+    return { applier, naming: inAnyNamespace(direct.naming), difference: { type: 'other', file: above.uri } };
+  };
   return graph
     .above([layer])
     .filter((above) => isApplied(structure, above))
-    .flatMap((above) =>
-      (appliers.of(above.uri)?.appliers ?? []).map((applier) => ({
-        applier,
-        naming: collectors.has(above) || !applier.naming.isCertain ? applier.naming : UNCHANGED,
-      })),
-    );
+    .flatMap((above) => (appliers.of(above.uri)?.appliers ?? []).map((applier) => use(applier, above)));
 }
 
 /** Both tools write their prefix and suffix into the kustomization, over those that it has. */

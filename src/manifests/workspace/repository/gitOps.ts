@@ -5,7 +5,7 @@ import { type KubeObject, parse } from '../../yaml/parse.ts';
 import type { ManifestFile } from '../file.ts';
 import { changingArgoFields, type ChangingField, changingFluxFields } from './gitOpsFields.ts';
 import { objectsIn } from './layer.ts';
-import { type Naming, UNKNOWN } from './naming.ts';
+import { inAnyNamespace, type Naming, UNKNOWN } from './naming.ts';
 
 // Reads Flux's Kustomizations and Argo CD's Applications as they are written.
 
@@ -13,7 +13,7 @@ import { type Naming, UNKNOWN } from './naming.ts';
 export type Difference = {
   /** The URI of the file that has the cause. */
   readonly file: string;
-} & ({ readonly type: 'invalidYaml' | 'patch' } | ({ readonly type: 'field' } & ChangingField));
+} & ({ readonly type: 'invalidYaml' | 'patch' | 'other' } | ({ readonly type: 'field' } & ChangingField));
 
 /** A Flux Kustomization, or a source of an Argo CD Application, that deploys a folder. */
 export interface Applier {
@@ -28,7 +28,8 @@ export interface Applier {
   readonly difference: Difference | undefined;
   /** The field that makes Argo CD read the folder's files without Kustomize, if it has one. */
   readonly directoryField?: string | undefined;
-  readonly path: string;
+  /** Undefined if it has none, unless a patch adds it. */
+  readonly path: string | undefined;
   /** The URLs that its Git repository may have, as far as is known. */
   readonly urls: readonly string[];
   /** Tests whether a file is deployed, given by its path below a folder without a kustomization. */
@@ -114,7 +115,7 @@ function ofFlux(
   const source = stringAt(spec, 'sourceRef', 'kind') ?? 'GitRepository';
   const isGit = source === 'GitRepository';
   // The root of an artifact isn't that of the repository. A generated one has other paths, too.
-  if (!path || source === 'ExternalArtifact' || (!isGit && isRoot(path))) return [];
+  if (source === 'ExternalArtifact' || (!isGit && isRoot(path ?? ''))) return [];
   const changes = changesOf(file, changingFluxFields(spec), spec, stringAt(spec, 'targetNamespace'));
   const urls = (isGit && gitUrls.get(stringAt(spec, 'sourceRef', 'name'))) || [];
   return [{ tool: 'Flux', object, file, spec, ...changes, path, urls, selects: () => true }];
@@ -125,11 +126,11 @@ function ofArgo(object: KubeObject, file: ManifestFile): readonly Applier[] {
   const listed = mapsAt(app, 'sources').map(({ map }) => map);
   const sources = listed.length > 0 ? listed : [at(app, 'sourceHydrator', 'drySource') ?? at(app, 'source')];
   return sources.flatMap((source): readonly Applier[] => {
-    const [spec, path] = [at(source, 'kustomize'), stringAt(source, 'path')];
-    if (!source) return [];
+    const [spec, path] = [at(source, 'kustomize'), stringAt(source, 'path') || undefined];
+    const field = source ? pathOf(source) : 'spec.source';
     const changes = changesOf(
       file,
-      changingArgoFields(app, source, pathOf(source)),
+      changingArgoFields(app, source, field),
       spec,
       stringAt(spec, 'namespace'),
       stringAt(app, 'destination', 'namespace'),
@@ -140,11 +141,9 @@ function ofArgo(object: KubeObject, file: ManifestFile): readonly Applier[] {
     );
     const selects = (inner: string): boolean =>
       (isRecursive || !inner.includes('/')) && include?.(inner) !== false && !exclude?.(inner);
-    const directoryField = isRecursive || include || exclude ? pathOf(source, 'directory') : undefined;
+    const directoryField = isRecursive || include || exclude ? `${field}.directory` : undefined;
     const urls = [stringAt(source, 'repoURL') ?? ''];
-    return path
-      ? [{ tool: 'Argo CD', object, file, spec, ...changes, directoryField, path, urls, selects }]
-      : [];
+    return [{ tool: 'Argo CD', object, file, spec, ...changes, directoryField, path, urls, selects }];
   });
 }
 
@@ -174,8 +173,6 @@ function changesOf(
   defaultNamespace?: string,
 ): Pick<Applier, 'naming' | 'difference'> {
   const difference = gravest(fields.map((field) => ({ type: 'field', file: uri, ...field })));
-  if (fields.some(({ effect }) => effect === 'unknown' || effect === 'variable'))
-    return { difference, naming: UNKNOWN };
   const naming = {
     namespace: namespace || undefined,
     defaultNamespace: defaultNamespace || undefined,
@@ -183,5 +180,6 @@ function changesOf(
     suffix: stringAt(spec, 'nameSuffix') ?? '',
     isCertain: true,
   };
-  return { difference, naming };
+  const isKnown = fields.every(({ effect }) => effect === 'values' || effect === 'names');
+  return { difference, naming: isKnown ? naming : inAnyNamespace(naming) };
 }

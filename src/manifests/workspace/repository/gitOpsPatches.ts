@@ -1,4 +1,5 @@
-import { at, mapsAt, seqAt, stringAt, walk, type YamlNode } from '../../yaml/nodes.ts';
+import { memo } from '../../../base/memo.ts';
+import { at, mapsAt, seqAt, stringAt, type YamlNode } from '../../yaml/nodes.ts';
 import { type KubeObject, type Manifest, parse } from '../../yaml/parse.ts';
 import type { Applier } from './gitOps.ts';
 import type { Graph } from './graph.ts';
@@ -9,17 +10,21 @@ import { selects, type TargetId } from './patchTarget.ts';
 // try to tell the result.
 
 export interface PossiblePatch {
+  /** `other` stands for anything else that may change objects, such as a plugin. */
+  readonly type: 'patch' | 'other';
   /** The URI of the file that has it. */
   readonly file: string;
   /** The folders that it may give the object as its path. */
   readonly paths: readonly string[];
   /** True if it may give the object patches of its own. */
   readonly mayAddPatches: boolean;
+  /** True if it may give the object another repository. */
+  readonly maySetSource?: boolean;
 }
 
 export interface PatchSources {
   readonly graph: Graph;
-  /** Has at least the files for which {@link isTellingPatch} or `hasGitOps` is true. */
+  /** Has at least the YAML files that name an applier's API group, or that {@link isTellingPatch} accepts. */
   readonly manifestAt: (uri: string) => Manifest | undefined;
   /** Returns the appliers of a kustomization, or of a manifest that no kustomization lists. */
   readonly appliersOf: (uri: string) => readonly Applier[];
@@ -35,6 +40,10 @@ export function isArgoOverride(uri: string): boolean {
   return /\/\.argocd-source(?:-[^/]*)?\.yaml$/.test(uri);
 }
 
+// Each patch is tested against all appliers below it.
+const inline = new WeakMap<Patch, Manifest>();
+const ofAppliers = new WeakMap<Applier, readonly Patch[]>();
+
 /** Returns the patches that may target an applier, and the appliers that deploy it. */
 export function patchesOf(
   { object, file }: Applier,
@@ -47,15 +56,27 @@ export function patchesOf(
   const parents = (users.length > 0 ? users : [file]).flatMap(({ uri }) => appliersOf(uri));
   const id = idOf(object, [...layers, ...parents]);
   const among = (patches: readonly Patch[], owner: string): readonly PossiblePatch[] =>
-    patches.flatMap(({ file, text = '', target }) => {
+    patches.flatMap((patch) => {
+      const { file, text = '', target } = patch;
       if (target && selects(target, [id]) === false) return [];
-      const manifest = file === undefined ? parse(text) : manifestAt(file);
-      return target || (manifest && mayName(manifest, id)) ? contentsOf(manifest, file ?? owner) : [];
+      const manifest = file === undefined ? memo(inline, patch, () => parse(text)) : manifestAt(file);
+      const mayBeNamed = manifest ? mayName(manifest, id) : !/\.ya?ml$/.test(file ?? '');
+      return target || mayBeNamed ? contentsOf(manifest, file ?? owner) : [];
     });
-  const anything = (uri: string): PossiblePatch => ({ file: uri, paths: [], mayAddPatches: true });
+  const anything = (uri: string): PossiblePatch => ({
+    type: 'other',
+    file: uri,
+    paths: [],
+    mayAddPatches: true,
+  });
   const patches = [
     ...layers.flatMap((layer) => among([...layer.patches, ...layer.latePatches], layer.uri)),
-    ...parents.flatMap((parent) => among(patchesIn(parent.spec, parent.file.uri), parent.file.uri)),
+    ...parents.flatMap((parent) =>
+      among(
+        memo(ofAppliers, parent, () => patchesIn(parent.spec, parent.file.uri)),
+        parent.file.uri,
+      ),
+    ),
     ...layers.filter((layer) => mayChangeOtherwise(layer, id, graph)).map(({ uri }) => anything(uri)),
     ...parents.filter(({ naming }) => !naming.isCertain).map((parent) => anything(parent.file.uri)),
   ];
@@ -90,11 +111,22 @@ function mayChangeOtherwise({ naming, components, node }: Layer, id: TargetId, g
 }
 
 function contentsOf(patch: Manifest | undefined, file: string): PossiblePatch {
-  const nodes = patch?.documents.flatMap(({ root }) => (root ? [...walk(root)] : [])) ?? [];
-  const paths = nodes.flatMap((node) => {
-    const path = stringAt(node, 'path');
-    if (!at(node, 'op')) return path ?? [];
-    return (path?.endsWith('/path') && stringAt(node, 'value')) || [];
-  });
-  return { file, paths, mayAddPatches: /patches|components/.test(patch?.text ?? '') };
+  const { text = '', documents = [] } = patch ?? {};
+  const paths = documents.flatMap(({ root }) => [
+    ...pathsIn(at(root, 'spec')),
+    ...mapsAt(root)
+      .filter(({ map }) => PATH_POINTER.test(stringAt(map, 'path') ?? ''))
+      .flatMap(({ map }) => stringAt(map, 'value') ?? pathsIn(at(map, 'value'))),
+  ]);
+  const [mayAddPatches, maySetSource] = [/patches|components/.test(text), /repoURL|sourceRef/.test(text)];
+  return { type: 'patch', file, paths, mayAddPatches, maySetSource };
+}
+
+/** Matches the JSON pointers of an applier's path, and of the objects around it. */
+const PATH_POINTER = /^\/spec(?:\/source|\/sources(?:\/[\d-]+)?)?(?:\/path)?$/;
+
+/** Takes an applier's `spec`, a source, or a list of sources. */
+function pathsIn(node: YamlNode | undefined): readonly string[] {
+  const sources = [...mapsAt(node), ...mapsAt(node, 'sources')].map(({ map }) => map);
+  return [node, at(node, 'source'), ...sources].flatMap((one) => stringAt(one, 'path') ?? []);
 }

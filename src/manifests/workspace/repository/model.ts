@@ -46,8 +46,7 @@ export class RepositoryModel implements Structure {
     const layers = files.flatMap((file) => layerIn(file) ?? []);
     const manifestAt = (uri: string): Manifest | undefined => manifests.get(keyOf(uri));
     this.graph = new Graph(layers.map((layer) => withPlugins(layer, manifestAt)));
-    const whole = files.filter(({ uri }) => !this.listsAsPatch(uri));
-    this.appliers = new Appliers(whole, uris, { graph: this.graph, manifestAt });
+    this.appliers = new Appliers(files, uris, { graph: this.graph, manifestAt });
     for (const { node } of layers)
       for (const key of ['configMapGenerator', 'secretGenerator'])
         for (const { map } of mapsAt(node, key)) this.generated.add(`${key}/${stringAt(map, 'name')}`);
@@ -193,7 +192,9 @@ function partOf(file: ManifestFile): 'applier' | 'other' | 'none' {
     if (hasGitOps(file)) return 'applier';
     const { manifest } = file;
     if (layerIn(file) || objectsIn(manifest).some(isPlugin)) return 'other';
-    return manifest.documents[0]?.root?.type === 'seq' && isTellingPatch(manifest.text) ? 'other' : 'none';
+    // A JSON patch has no objects, and neither has a patch with a merge conflict.
+    const lacksObjects = manifest.documents.some(({ error, root }) => error ?? root?.type === 'seq');
+    return lacksObjects && mayShapeModel('', manifest.text) ? 'other' : 'none';
   });
 }
 

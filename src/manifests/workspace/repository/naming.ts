@@ -23,6 +23,11 @@ export const UNCHANGED: Naming = {
 };
 export const UNKNOWN: Naming = { ...UNCHANGED, isCertain: false };
 
+/** Makes a naming uncertain. It keeps its affixes, because the names without them may be those of others. */
+export function inAnyNamespace({ prefix, suffix }: Affixes): Naming {
+  return { ...UNKNOWN, prefix, suffix };
+}
+
 export function followedBy(inner: Naming, outer: Naming): Naming {
   return {
     namespace: outer.namespace ?? inner.namespace,

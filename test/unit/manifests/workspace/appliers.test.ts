@@ -103,6 +103,21 @@ const patched: Readonly<Record<string, readonly [Readonly<Record<string, string>
     { ...overlay('patchesStrategicMerge: [a.yaml]'), 'prod/a.yaml': sync('jobs', 'targetNamespace: prod') },
     'prod/a.yaml',
   ],
+  'a file with a merge conflict': [
+    {
+      ...overlay('patches: [{path: a.yaml}]'),
+      'prod/a.yaml': sync('jobs', 'force: true').replace('spec', '<<<<<<< HEAD\nspec'),
+    },
+    'prod/a.yaml',
+  ],
+  "a JSON file, which isn't read": [overlay('patches: [{path: a.json}]'), 'prod/a.json'],
+  'a parent whose path is patched': [
+    {
+      'root/sync.yaml': sync('root', `path: nowhere, ${patch('name: jobs')}`),
+      'root/kustomization.yaml': `resources: [sync.yaml]\n${patch('name: root', '[{op: add, path: /spec/path, value: base}]')}`,
+    },
+    'root/sync.yaml',
+  ],
   'a file with another name': [
     { ...overlay('patches: [{path: a.yaml}]'), 'prod/a.yaml': sync('web', 'targetNamespace: prod') },
   ],
@@ -166,14 +181,12 @@ function deploymentOf(path: string, more: Readonly<Record<string, string>>) {
   }));
   return modelOf(files)
     .deploymentsOf(`file:///${path}`)
-    .map(({ naming, difference }) =>
-      naming.isCertain ? naming.namespace : `${difference?.type} ${difference?.file}`,
-    );
+    .map(({ naming, difference }) => (naming.isCertain ? naming.namespace : difference?.file));
 }
 
 for (const [name, [files, file]] of Object.entries(patched)) {
   test(`an applier is ${file ? 'unknown' : 'certain'} with ${name}`, () => {
-    assert.deepEqual(deploymentOf('jobs/a.yaml', files), [file ? `patch file:///${file}` : 'staging']);
+    assert.deepEqual(deploymentOf('jobs/a.yaml', files), [file ? `file:///${file}` : 'staging']);
   });
 }
 
@@ -185,10 +198,31 @@ test('a folder that a patch may make the path of an applier is unknown, too', ()
     [{ ...inFile, 'prod/a.yaml': operation }, 'a'],
     [{ ...inFile, 'prod/a.yaml': sync('jobs', 'path: other, targetNamespace: prod') }, 'a'],
   ] as const)
-    assert.deepEqual(deploymentOf('other/a.yaml', files), [`patch file:///prod/${file}.yaml`]);
+    assert.deepEqual(deploymentOf('other/a.yaml', files), [`file:///prod/${file}.yaml`]);
 });
 
 test("Argo CD's override file in a folder is a patch of its Application", () => {
   const files = { 'app.yaml': argo('path: db'), 'db/.argocd-source-a.yaml': 'kustomize: {images: [db:2]}' };
-  assert.deepEqual(deploymentOf('db/a.yaml', files), ['patch file:///db/.argocd-source-a.yaml']);
+  assert.deepEqual(deploymentOf('db/a.yaml', files), ['file:///db/.argocd-source-a.yaml']);
+});
+
+test('an Application that gets its source from a patch is unknown, also with a remote base', () => {
+  const app = (spec: string): string => object('argoproj.io/v1alpha1', 'Application', spec);
+  const operation = '[{op: add, path: /spec/source, value: {path: db}}]';
+  for (const files of [
+    {
+      'argo/kustomization.yaml': `resources: [app.yaml]\n${patch('name: a', operation)}`,
+      'argo/app.yaml': app(''),
+    },
+    {
+      'argo/kustomization.yaml': 'resources: [https://example.com/app]\npatches: [{path: a.yaml}]',
+      'argo/a.yaml': app('source: {path: db}'),
+    },
+  ] as const)
+    assert.match(deploymentOf('db/a.yaml', files).join(), /^file:\/\/\/argo\//);
+});
+
+test("a path in a patch's values is no folder", () => {
+  const text = '{spec: {source: {helm: {valuesObject: {ingress: {path: /db}}}}}}';
+  assert.deepEqual(deploymentOf('db/a.yaml', overlay(patch('name: jobs', text))), []);
 });

@@ -54,6 +54,10 @@ test('sends an object that substitution and decryption leave as it is', async ()
 test('refuses a Secret with an encrypted file only if Flux decrypts it', async () => {
   const secret = object('Secret', `data: {a.env: ${btoa('A=ENC[AES256_GCM,data:abc,type:str]')}}`);
   await assert.rejects(deployed(KEY, secret), /Flux decrypts Secret "a"/);
+  await assert.rejects(
+    deployed(KEY, object('Secret', 'data: {a: "ENC[AES256_GCM,data:abc]"}')),
+    /Flux decrypts/,
+  );
   assert.deepEqual(await deployed(VARIABLES, secret), ['shop']);
 });
 

@@ -115,6 +115,14 @@ describe('lensesOf', () => {
     assert.deepEqual(ofOverlay(true), [state]);
   });
 
+  it('opens the page of a set that the Sets view lacks', () => {
+    assert.deepEqual(lenses(0, { row, isUnlisted: true })[0], [
+      '$(warning)\u00a0mongodb in db: 2/3 ready',
+      'kubesets.showDetails',
+      { row },
+    ]);
+  });
+
   it('offers the most useful commands for the state of the set', () => {
     const usual = ['Port Forward', 'Show Pod Logs'];
     const state = '$(warning)\u00a02/3 ready';

@@ -443,20 +443,23 @@ recipe('recipe-password', 'changes a password, first in the Secret', async (task
   assert.equal(await client('PGPASSWORD=wrong psql -h localhost -p 5432 -U app -Atc "SELECT 1"'), '1\n');
 });
 
-recipe('recipe-dump', 'dumps a running database, and loads the dump into two', async (task) => {
+recipe('recipe-dump', 'dumps a running database, and loads the dump into another', async (task) => {
   const [dump = '', load = ''] = await commandsOf('Dump a running database');
   await deploy(task);
   await apply(task, 'audit.yaml');
   const source = await forward(task, 'db-0');
   await source(dump);
   await addRow(task, 'db-0', 'pen');
-  await source(load);
-  await assertRows(task, 'db-0', 'book');
 
+  await task.window.command('kubesets.stopAllForwards');
   await untilReady(task, 'audit');
   const target = await forward(task, 'audit-0');
   await target(load);
   await assertRows(task, 'audit-0', 'book');
+  await addRow(task, 'audit-0', 'ink');
+  await target(load);
+  await assertRows(task, 'audit-0', 'book');
+  await assertRows(task, 'db-0', 'book', 'pen');
 });
 
 recipe('recipe-memory', 'gives a pod more memory without a restart', async (task) => {

@@ -84,6 +84,8 @@ async function animate(window: JourneyWindow): Promise<void> {
     );
   const click = async (target: Locator, seconds: number): Promise<void> => {
     await target.hover();
+    // Menus fade in.
+    await page.waitForTimeout(300);
     await show(seconds);
     await target.click();
   };
@@ -129,6 +131,8 @@ async function animate(window: JourneyWindow): Promise<void> {
     await show(0.6);
     await window.until(pod, /^Ready/, 120_000);
   }
+  // The CodeLens follows with a delay, and can keep its old count if the sidebar is clicked before that.
+  await page.locator('.codelens-decoration', { hasText: /3\/3\sready/ }).waitFor();
   await caption('See its pods by ordinal and by node');
   await window
     .view('Nodes')

@@ -48,7 +48,7 @@ export class WorkspaceSearch {
     });
   }
 
-  /** Returns the files in the workspace that generators, charts and plugins read, even if Git ignores them. */
+  /** Returns the workspace's files that generators, charts and plugins read, even if Git ignores them. */
   async generatorFiles(known: readonly ManifestFile[]): Promise<readonly vscode.Uri[]> {
     const uris = [...new Set(modelOf(known).otherInputs())]
       .map((uri) => vscode.Uri.parse(uri))

@@ -5,7 +5,7 @@ import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import type { PlacementPreview } from '../../../state/objects/lookups.ts';
 import type { SetInManifest } from '../../../state/protocol.ts';
-import type { FileUse } from '../../../targets/fileUse.ui.ts';
+import type { Deployed, FileUse } from '../../../targets/fileUse.ui.ts';
 import { deployedName, differenceText } from '../../../targets/names.ui.ts';
 import type { Overlays } from '../../../targets/overlays.ui.ts';
 import type { SetTargets } from '../../../targets/setTargets.ui.ts';
@@ -79,18 +79,7 @@ export class SetLenses extends DisposableStore {
     if (showsOverlay && chosen) overlays.shownIn.set(document, chosen.id);
     const ofFile = [
       ...(hasSets ? fileLenses(commands, document.uri, live) : []),
-      ...(showsOverlay
-        ? [
-            overlayLens(
-              document.uri,
-              chosen && {
-                name: deployedName(chosen),
-                tool: chosen.tool,
-                doubt: chosen.asksNamespace ? differenceText(chosen) : undefined,
-              },
-            ),
-          ]
-        : []),
+      ...(showsOverlay ? [overlayLens(document.uri, chosen && lensFacts(chosen))] : []),
     ];
     return [
       ...ofFile.map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),
@@ -157,6 +146,11 @@ export class SetLenses extends DisposableStore {
     this.#followed = new Map(sets.map((followed) => [keyOf(followed.set), followed]));
     this.#deps.changed();
   }
+}
+
+function lensFacts(deployed: Deployed): Parameters<typeof overlayLens>[1] {
+  const doubt = deployed.asksNamespace ? differenceText(deployed) : undefined;
+  return { name: deployedName(deployed), tool: deployed.tool, doubt };
 }
 
 function toCodeLens(lens: SetLens, at: vscode.Position): vscode.CodeLens {

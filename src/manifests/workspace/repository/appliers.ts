@@ -51,7 +51,7 @@ export class Appliers {
         const cause = own[0] ?? overrideOf(applier);
         return cause ? atPossiblePaths(applier, own).map((one) => unknown(one, cause)) : applier;
       }),
-      // The object of a patch may come from a remote base. A patch without a path says nothing about the root.
+      // The object of a patch may come from a remote base. Without a path, it doesn't mean the root.
       ...all
         .filter((applier) => isPatch(applier) && !isRoot(applier.path ?? ''))
         .map((applier) => unknown(applier, { type: 'patch', file: applier.file.uri })),

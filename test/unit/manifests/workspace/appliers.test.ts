@@ -211,8 +211,8 @@ test('an Application that gets its source from a patch is unknown, also with a r
   const operation = '[{op: add, path: /spec/source, value: {path: db}}]';
   for (const files of [
     {
-      'argo/kustomization.yaml': `resources: [app.yaml]\n${patch('name: a', operation)}`,
-      'argo/app.yaml': app(''),
+      'argo/kustomization.yaml': `resources: [a.yaml]\n${patch('name: a', operation)}`,
+      'argo/a.yaml': app(''),
     },
     {
       'argo/kustomization.yaml': 'resources: [https://example.com/app]\npatches: [{path: a.yaml}]',

@@ -242,7 +242,7 @@ function assertKnown({ file, deployed }: Origin, needs: Needs): void {
   assertMerged([String(file), ...(deployed ? [...deployed.inputs(), ...deployed.definedIn] : [])]);
   const difference = deployed?.difference;
   const keepsNames = difference?.type === 'field' && difference.effect === 'values';
-  if (deployed && difference && !(keepsNames && needs === 'names')) throw differenceError(deployed);
+  if (deployed && difference && !(keepsNames && needs === 'names')) throw differenceError(deployed, needs);
 }
 
 /** A diff can stay open while a pull changes how its files are deployed. @throws UserError if it has */

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
 import type { Deployed, FileUse } from './fileUse.ui.ts';
+import type { Needs } from './target.ui.ts';
 
 /** Returns the path of an overlay's folder in the workspace, or the name of a folder of the workspace. */
 export function overlayName(folder: vscode.Uri): string {
@@ -62,19 +63,18 @@ export function differenceText({ folder, difference, tool = 'Flux' }: Deployed):
   }
 }
 
-export function differenceError(deployed: Deployed): UserError {
-  const { difference, tool = 'Flux' } = deployed;
-  const preview = tool === 'Flux' ? 'flux diff kustomization' : 'argocd app diff';
+export function differenceError(deployed: Deployed, needs: Needs): UserError {
   return new UserError({
     code: 'invalid',
     message: differenceText(deployed),
-    remedy:
-      difference?.type === 'invalidYaml'
-        ? vscode.l10n.t('Correct it, and try again.')
-        : vscode.l10n.t(
-            'Commit your change, and let {0} deploy it. To preview it, run "{1}".',
-            tool,
-            preview,
-          ),
+    remedy: remedyOf(deployed, needs),
   });
+}
+
+function remedyOf({ difference, tool = 'Flux' }: Deployed, needs: Needs): string {
+  if (difference?.type === 'invalidYaml') return vscode.l10n.t('Correct it, and try again.');
+  if (needs === 'names')
+    return vscode.l10n.t('Remove the objects from the repository, and let {0} prune them.', tool);
+  const preview = tool === 'Flux' ? 'flux diff kustomization' : 'argocd app diff';
+  return vscode.l10n.t('Commit your change, and let {0} deploy it. To preview it, run "{1}".', tool, preview);
 }

@@ -342,6 +342,25 @@ const table: Readonly<Record<string, Row>> = {
     front: 'dev/kustomization.yaml',
     target: /^all\/kustomization\.yaml may change how Flux deploys dev/,
   },
+  'an overlay below the one that Flux deploys': {
+    files: {
+      ...both,
+      'all/kustomization.yaml': 'resources: [../dev]\nimages: [{name: a}]',
+      'sync.yaml': flux('path: all'),
+    },
+    front: 'dev/kustomization.yaml',
+    target: /^all\/kustomization\.yaml may change how Flux deploys dev/,
+  },
+  'a folder that Flux also deploys with the one around it': {
+    files: {
+      'apps/db/a.yaml': set('a'),
+      'inner.yaml': flux('path: apps/db, targetNamespace: staging'),
+      'outer.yaml': flux('path: apps, targetNamespace: prod'),
+    },
+    front: 'apps/db/a.yaml',
+    asks: ['apps/db (namespace prod)', 'apps/db (namespace staging)'],
+    target: 'file apps/db/a.yaml (moved to prod) → prod/prod',
+  },
   'a folder whose Application is in a merge editor': {
     files: { 'db/a.yaml': set('a'), 'app.yaml': argo('db', 'one') },
     selected: ['db/a.yaml'],

@@ -32,7 +32,8 @@ export function registerSetActions(deps: SetActionsDeps): vscode.Disposable {
       const manifest = isUserFile(file) ? documents.get(document) : undefined;
       const written = manifest && setAt(manifest, document.offsetAt(range.start));
       if (!written) return undefined;
-      const targets = setTargets.known(file, await overlays.useOf(file), written);
+      const use = await overlays.useOf(file);
+      const targets = setTargets.known(file, use, written);
       if (targets?.length === 0) return undefined;
       const target = targets?.length === 1 ? targets[0] : undefined;
 
@@ -42,7 +43,8 @@ export function registerSetActions(deps: SetActionsDeps): vscode.Disposable {
       const ofSet = lightbulbCommands(commands, { ...written, ...target }, cluster.live);
       const offered: vscode.Command[] =
         exists === false ? [] : ofSet.map((command) => ({ ...command, arguments: [selection] }));
-      if (!exists && isAllowed(commands.applyManifest, cluster.live)) {
+      const isRefused = use.type === 'deployed' && use.chosen?.difference !== undefined;
+      if (!exists && !isRefused && isAllowed(commands.applyManifest, cluster.live)) {
         const title = vscode.l10n.t('Apply Manifest…');
         offered.push({ command: 'kubesets.applyManifest', title, arguments: [file] });
       }

@@ -74,19 +74,24 @@ export class Appliers {
     return this.#byFolder.has(keyOf(folder));
   }
 
-  /** Returns the appliers of a kustomization, or of a manifest that no kustomization lists. */
+  /**
+   * Returns the appliers of a kustomization, or of a manifest that no kustomization lists. `folder` is the
+   * innermost one that they name.
+   */
   of(uri: string): { readonly folder: string; readonly appliers: readonly Applier[] } | undefined {
     if (this.#byFolder.size === 0) return undefined;
+    let innermost: string | undefined;
+    const appliers: Applier[] = [];
     for (const [depth, folder] of foldersAbove(uri).entries()) {
       const key = keyOf(folder);
-      // A folder with a kustomization is deployed only through that.
-      if (this.#withKustomization.has(key) && !(depth === 0 && isKustomization(uri))) return undefined;
-      const inner = keyOf(uri).slice(key.length + 1);
       const isBuilt = this.#withKustomization.has(key);
-      const appliers = this.#byFolder.get(key)?.filter((one) => isBuilt || one.selects(inner)) ?? [];
-      if (appliers.length > 0) return { folder, appliers };
+      // A folder with a kustomization is deployed only through that.
+      if (isBuilt && !(depth === 0 && isKustomization(uri))) break;
+      const inner = keyOf(uri).slice(key.length + 1);
+      appliers.push(...(this.#byFolder.get(key)?.filter((one) => isBuilt || one.selects(inner)) ?? []));
+      if (appliers.length > 0) innermost ??= folder;
     }
-    return undefined;
+    return innermost === undefined ? undefined : { folder: innermost, appliers };
   }
 }
 

@@ -71,24 +71,23 @@ function directUse(applier: Applier, layer: Layer | undefined): Use {
 }
 
 /**
- * Returns the appliers that deploy a kustomization as a part of others. If those others change objects, the
- * part may also be deployed by itself, so the namespace is known only if the applier leaves it.
+ * Returns the appliers that deploy a kustomization as a part of others. Unless those others merely collect it,
+ * its own build isn't what the tool sends.
  */
 function usesThroughOthers(structure: Structure, layer: Layer | undefined): readonly Use[] {
   if (!layer) return [];
   const { graph, appliers } = structure;
-  const collectors = new Set(graph.above([layer], changesNothing));
-  const use = (applier: Applier, above: Layer): Use => {
-    const direct = directUse(applier, above);
-    const { namespace, defaultNamespace } = direct.naming;
-    const moves = namespace ?? (layer.naming.namespace === undefined ? defaultNamespace : undefined);
-    if (collectors.has(above) || moves === undefined) return direct;
-    return { applier, naming: inAnyNamespace(direct.naming), difference: { type: 'other', file: above.uri } };
-  };
-  return graph
-    .above([layer])
-    .filter((above) => isApplied(structure, above))
-    .flatMap((above) => (appliers.of(above.uri)?.appliers ?? []).map((applier) => use(applier, above)));
+  const [, ...users] = graph.above([layer]);
+  const changing = users.filter((user) => !changesNothing(user));
+  return users
+    .filter((top) => isApplied(structure, top))
+    .flatMap((top) => {
+      const file = changing.find((user) => graph.above([user]).includes(top))?.uri;
+      return (appliers.of(top.uri)?.appliers ?? []).map((applier): Use => {
+        if (file === undefined) return directUse(applier, top);
+        return { applier, naming: inAnyNamespace(applier.naming), difference: { type: 'other', file } };
+      });
+    });
 }
 
 /** Both tools write their prefix and suffix into the kustomization, over those that it has. */

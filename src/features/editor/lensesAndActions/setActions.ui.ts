@@ -3,6 +3,7 @@ import { withoutLinks } from '../../../base/visible.ts';
 import { type Commands, isAllowed } from '../../../host/command.ts';
 import type { ManifestSelection } from '../../../host/contributions.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
+import type { FileUse } from '../../../targets/fileUse.ui.ts';
 import type { Overlays } from '../../../targets/overlays.ui.ts';
 import type { SetTargets } from '../../../targets/setTargets.ui.ts';
 import { isUserFile } from '../../../targets/tabs.ui.ts';
@@ -43,8 +44,7 @@ export function registerSetActions(deps: SetActionsDeps): vscode.Disposable {
       const ofSet = lightbulbCommands(commands, { ...written, ...target }, cluster.live);
       const offered: vscode.Command[] =
         exists === false ? [] : ofSet.map((command) => ({ ...command, arguments: [selection] }));
-      const isRefused = use.type === 'deployed' && use.chosen?.difference !== undefined;
-      if (!exists && !isRefused && isAllowed(commands.applyManifest, cluster.live)) {
+      if (!exists && !isRefused(use) && isAllowed(commands.applyManifest, cluster.live)) {
         const title = vscode.l10n.t('Apply Manifest…');
         offered.push({ command: 'kubesets.applyManifest', title, arguments: [file] });
       }
@@ -54,6 +54,10 @@ export function registerSetActions(deps: SetActionsDeps): vscode.Disposable {
   return vscode.languages.registerCodeActionsProvider(manifestLanguages, provider, {
     providedCodeActionKinds: [kind],
   });
+}
+
+function isRefused(use: FileUse): boolean {
+  return use.type === 'deployed' && use.chosen?.difference !== undefined;
 }
 
 function toAction(command: vscode.Command): vscode.CodeAction {

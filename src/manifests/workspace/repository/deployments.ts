@@ -71,8 +71,8 @@ function directUse(applier: Applier, layer: Layer | undefined): Use {
 }
 
 /**
- * Returns the appliers that deploy a kustomization as a part of others. Unless those others merely collect it,
- * its own build isn't what the tool sends.
+ * Returns the appliers that deploy a kustomization as a part of others. Unless those others merely collect
+ * it, its own build isn't what the tool sends.
  */
 function usesThroughOthers(structure: Structure, layer: Layer | undefined): readonly Use[] {
   if (!layer) return [];

@@ -207,7 +207,8 @@ test('after a cancellation, a second drain waits for the starting member, and as
 });
 
 test("doesn't call a node drained if a pod tolerates the cordon", async (t) => {
-  const rules = { tolerations: [{ operator: 'Exists' }] };
+  // The cordon doesn't stop the default scheduler from placing this pod before the test does.
+  const rules = { tolerations: [{ operator: 'Exists' }], schedulerName: 'none' };
   const { ask } = await setUp(t, [{ name: 'db', members: [{ node: 0 }], rules }]);
   assert.match((await ask(drainNode, 'Drain')).lines.join(), /db-0 may return/);
   assert.deepEqual(fake.texts('information'), []);

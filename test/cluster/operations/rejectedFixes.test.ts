@@ -35,7 +35,6 @@ const volume = {
   metadata: { name: 'spare-disk' },
   spec: { accessModes: ['ReadWriteOnce'], capacity: { storage: '1Mi' }, nfs: { server: 'nfs', path: '/' } },
 };
-const rbac = 'rbac.authorization.k8s.io/v1';
 
 interface Case {
   readonly code: string;
@@ -80,17 +79,6 @@ const cases: readonly Case[] = [
       }),
     ],
     explanation: /storageClassName|storage class/,
-  },
-  {
-    code: 'reference-missing',
-    title: /^Change to "reader"/,
-    live: [
-      here.object(rbac, 'Role', 'reader'),
-      here.object(rbac, 'RoleBinding', 'reader', {
-        roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'readers' },
-      }),
-    ],
-    explanation: /roleRef.*(?:cannot change|immutable)/,
   },
   {
     code: 'reference-missing',

@@ -183,7 +183,7 @@ journey(
     // A menu has only the commands that all selected rows offer.
     await cluster.must(['uncordon', 'cordoned-1']);
     await window.unfold('Nodes');
-    await window.until('cordoned-1', /^no StatefulSets/, 60_000, 'Nodes');
+    await window.until('cordoned-1', /^no pods to show/, 60_000, 'Nodes');
     const nodes = await untilPasses(async () => {
       const labels = await window.labels('Nodes');
       assert.equal(labels.length, 5);

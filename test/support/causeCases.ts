@@ -248,8 +248,11 @@ async function restartAll(
   const seen: WorkloadStatus[] = [];
   const isOpen = (one: CauseCase) =>
     !seen.some((status) => status.namespace === one.namespace && isExpected(one, status));
-  for (const end = Date.now() + 120_000; Date.now() < end; await sleep(3_000)) {
-    seen.push(...(await statuses(cluster.kubeconfig)));
+  // A pod that the kubelet rejects is replaced at once, so its cause shows only briefly. Reading only the
+  // open cases gives many more samples.
+  for (const end = Date.now() + 120_000; Date.now() < end; await sleep(500)) {
+    const namespaces = cases.filter(isOpen).map(({ namespace }) => namespace);
+    seen.push(...(await statusesIn(cluster.kubeconfig, namespaces)));
     if (!cases.some(isOpen)) break;
   }
   return seen;

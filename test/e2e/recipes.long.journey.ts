@@ -80,8 +80,9 @@ async function chooseFolder({ window }: Task, folder: string, entry: string): Pr
 
 async function select({ window }: Task, labels: readonly string[], view: string): Promise<void> {
   await window.idle();
-  await window.view(view).locator('.monaco-list').press('Escape');
-  for (const label of labels) await window.row(label, view).click({ modifiers: ['Control'] });
+  // A plain click replaces the earlier selection, in which Ctrl+click would deselect a row.
+  for (const [i, label] of labels.entries())
+    await window.row(label, view).click(i === 0 ? {} : { modifiers: ['Control'] });
 }
 
 function sql({ cluster, namespace }: Task, pod: string, statement: string): Promise<string> {

@@ -15,6 +15,7 @@ import {
   type Query,
   readOnlyError,
 } from './api/api.ts';
+import { assertPathSegment } from './api/paths.ts';
 import { decodeList, decodeStatus, isProtobuf, PROTOBUF } from './api/protobuf.ts';
 import { type Credential, Credentials } from './auth/credentials.ts';
 import type { CredentialsDeps } from './auth/pluginCredential.ts';
@@ -450,6 +451,9 @@ export class Client implements Api {
   }
 
   #url(path: string, query: Query): URL {
+    // The URL would resolve these segments, and lead to another resource.
+    for (const segment of path.split('/'))
+      if (segment === '.' || segment === '..') assertPathSegment(segment);
     const url = new URL(this.#base);
     url.pathname = url.pathname.replace(/\/$/, '') + path;
     for (const [key, value] of Object.entries(query)) {

@@ -92,9 +92,9 @@ export class Kubeconfig {
         l10n.t('Cluster "{0}" of context "{1}" is missing or has no server.', context.cluster, name),
       );
     }
-    if (!URL.canParse(cluster.server) || !/^https?:/.test(cluster.server)) {
+    if (!isValidAddress(cluster.server) || !/^https?:/.test(cluster.server)) {
       throw this.#bad(
-        l10n.t('Cluster "{0}" has an invalid server address. Use an https:// URL.', cluster.name),
+        l10n.t('Cluster "{0}" has an invalid server address. Use an https:// URL without "@".', cluster.name),
       );
     }
     // Without TLS, no credentials are sent, so the user may be missing.
@@ -162,9 +162,14 @@ function isSameEntry(a: UserEntry, b: UserEntry | undefined): boolean {
   return isSameJson(contentOf(a), contentOf(b));
 }
 
-/** An invalid address can still contain a password, for example one with an unescaped `/`. */
+/** The credentials were removed, so an `@` may end a password that has an unescaped `/`, `?` or `#`. */
+function isValidAddress(server: string): boolean {
+  return URL.canParse(server) && !server.includes('@');
+}
+
+/** An invalid address can still contain a password. */
 function shownServer(cluster: ClusterEntry | undefined): string {
-  return cluster && URL.canParse(cluster.server) ? cluster.server : '';
+  return cluster && isValidAddress(cluster.server) ? cluster.server : '';
 }
 
 // kubectl rejects the same combinations of fields, but only in the context that it uses (client-go,

@@ -608,6 +608,15 @@ export const cases: Readonly<Record<string, Readonly<Record<string, Case>>>> = {
     'TLS 1.2': works(behind({ directives: 'ssl_protocols TLSv1.2;' })),
     // https://github.com/lensapp/lens/issues/91, https://github.com/lensapp/lens/issues/5455
     'a path, as with Rancher': works(behind({ prefix: '/k8s/clusters/c-1' })),
+    'a path with @': {
+      given: behind({ prefix: '/a@b' }),
+      kubectl: ROBOT,
+      ours: /invalid server address/,
+      difference: 'An `@` in the path of the `server` URL',
+    },
+    'a path with %40': works(async (stage) => ({
+      cluster: { server: (await stage.gateway({ prefix: '/a@b' })).replace('@', '%40') },
+    })),
     'compression of all responses': works(
       behind({ directives: 'gzip on; gzip_types *; gzip_min_length 1;' }),
     ),

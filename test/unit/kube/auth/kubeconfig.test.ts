@@ -38,7 +38,7 @@ contexts: [{name: ${name}, context: {cluster: ${name}, user: ${name}, namespace:
 
 test('removes the user name and password from the address of a server', async () => {
   const addresses = {
-    'https://me:hunter2@host:6443/a@b': 'https://host:6443/a@b',
+    'https://me:hunter2@host:6443/a%40b': 'https://host:6443/a%40b',
     'HTTPS://me:hun@ter2@host': 'https://host',
     'https://hunter2@host': 'https://host',
     'me:hunter2@host:8080': 'http://host:8080',
@@ -47,9 +47,12 @@ test('removes the user name and password from the address of a server', async ()
     const config = await load({ [A]: whole('a', written) });
     assert.deepEqual([config.contexts[0]?.server, config.target().cluster.server], [server, server]);
   }
-  const invalid = await load({ [A]: whole('a', 'https://me:hunter/2@host') });
-  assert.doesNotMatch(inspect(invalid.contexts), /hunter/);
-  assert.throws(() => invalid.target(), fails('bad-kubeconfig', 'invalid server address'));
+  // With all but the first, a URL parser takes `me` for the host.
+  for (const password of ['hunter/2', '/hunter', '#hunter', '?hunter', '123/hunter', '2@a/hunter']) {
+    const invalid = await load({ [A]: whole('a', `https://me:${password}@host`) });
+    assert.doesNotMatch(inspect(invalid.contexts), /hunter/);
+    assert.throws(() => invalid.target(), fails('bad-kubeconfig', 'invalid server address'));
+  }
 });
 
 test('reads the files in KUBECONFIG, or else ~/.kube/config', async () => {

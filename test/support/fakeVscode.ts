@@ -193,6 +193,15 @@ export class TabInputTextDiff {}
 export const TextDocumentSaveReason = { Manual: 1 };
 export class CompletionItem {}
 export const CompletionItemKind = {};
+export class CodeAction {
+  readonly title: string;
+
+  constructor(title: string) {
+    this.title = title;
+  }
+}
+const actionKind = { append: () => actionKind };
+export const CodeActionKind = { Empty: actionKind };
 export class TreeItem {}
 export class ThemeIcon {}
 export class ThemeColor {}

@@ -12,7 +12,7 @@ import type { YamlNode } from '../manifests/yaml/nodes.ts';
 import { type KubeObject, movedRange } from '../manifests/yaml/parse.ts';
 import type { Substituted } from './gitops/substitution.ts';
 import type { ChartOutput } from './helm/chartOutput.ts';
-import { buildFailures } from './kustomize/buildFailures.ts';
+import { buildFailures, errorText } from './kustomize/buildFailures.ts';
 import { kustomizationTracer } from './kustomize/traceKustomization.ts';
 import {
   failureFinding,
@@ -69,7 +69,7 @@ export class BuildOutput implements Output {
     this.text = parts.map(({ text }) => text).join(SEPARATOR);
     this.objects = [...objectsOf(build.output.manifest), ...this.charts.flatMap(({ objects }) => objects)];
     this.files = new Map([...this.charts.flatMap(({ files }) => [...files]), ...build.sources]);
-    this.error = build.kustomization?.error;
+    this.error = build.kustomization && errorText(build.kustomization, build.sources);
     this.skippedSources = [
       ...build.skippedSources,
       ...this.charts.flatMap(({ skippedSources }) => skippedSources),

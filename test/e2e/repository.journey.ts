@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { renderedScheme } from '../../src/host/contributions.ts';
 import { toYaml } from '../../src/manifests/yaml/scalars.ts';
@@ -42,7 +42,7 @@ journey(
   namespace,
   'follows a base that Git changes, and asks for the namespace of a patched Flux Kustomization',
   { files, newWindow: 'trusted', closesWindow: true },
-  async ({ window, cluster }) => {
+  async ({ window, cluster, t }) => {
     const git = (...args: string[]): unknown =>
       execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], {
         cwd: window.folder,
@@ -69,7 +69,7 @@ journey(
       untilPasses(async () => {
         const text = await window.bridge.run(
           ({ workspace }, scheme) =>
-            workspace.textDocuments.find(({ uri }) => uri.scheme === scheme)?.getText(),
+            workspace.textDocuments.findLast(({ uri }) => uri.scheme === scheme)?.getText(),
           renderedScheme,
         );
         assert.match(text ?? '', expected);
@@ -81,7 +81,7 @@ journey(
     await output(/LEVEL: info[^]*app:one/);
     await errors(window, /^$/);
     git('switch', 'renamed');
-    await output(/^#.*web/);
+    await output(/^# staging\/kustomization\.yaml:\d+: replicas matches no .* "web"\.$/);
     await errors(window, /^shop\/staging\/kustomization\.yaml: .*web/);
     git('switch', 'settings');
     await output(/LEVEL: debug/);
@@ -96,6 +96,25 @@ journey(
       await output(expected);
       git('switch', 'main');
       await output(/app:one/);
+    }
+
+    // With only an overlay's folder open, its base is outside the workspace.
+    const outside = await mkdtemp(join(window.folder, '../outside-'));
+    t.after(() => rm(outside, { recursive: true, force: true }));
+    const restore = () => cp(join(window.folder, 'shop/base'), join(outside, 'base'), { recursive: true });
+    await restore();
+    const overlay = toYaml({ resources: [`../../${basename(outside)}/base`], namePrefix: 'alone-' });
+    await mkdir(join(window.folder, 'alone'));
+    await writeFile(join(window.folder, 'alone/kustomization.yaml'), overlay);
+    await window.command('workbench.action.closeAllEditors');
+    await window.openFile('alone/kustomization.yaml');
+    await window.command('kubesets.showRenderedChart');
+    await output(/alone-web/);
+    for (let round = 0; round < 2; round++) {
+      await rm(join(outside, 'base'), { recursive: true });
+      await output(/^# .*exist/);
+      await restore();
+      await output(/alone-web/);
     }
 
     await window.command('workbench.action.closeAllEditors');

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { LineMap } from '../../base/text.ts';
 import { syntaxProblems } from '../../manifests/lint/syntax.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { parse } from '../../manifests/yaml/parse.ts';
@@ -40,11 +41,8 @@ export function buildFailures(built: RenderedKustomization, files: Sources): rea
   if (built.error === undefined && built.remote.length === 0) return [];
   const skipReason = whyNotBuilt(built);
   const { error = '', wasStopped, unreadable = '' } = built;
+  if (!skipReason) return [{ ...failureOf(built, files), severity: wasStopped ? 'warning' : 'error' }];
   const file = files.get(unreadable);
-  if (!skipReason) {
-    const failure = (file && syntaxFailure(file)) ?? kustomizeFailure(files, error);
-    return [{ ...failure, severity: wasStopped ? 'warning' : 'error' }];
-  }
   const reason = [skipReason.reason, skipReason.subject].filter(Boolean).join(': ');
   const subject = error.includes('--enable-helm') ? 'helmCharts' : skipReason.subject;
   const message = l10n.t("The built result isn't checked, because {0}.", reason);
@@ -52,6 +50,21 @@ export function buildFailures(built: RenderedKustomization, files: Sources): rea
     ? topOf([file])
     : (subject && placeOf(files, subject)) || kustomizeFailure(files, error);
   return [{ uri, range, message, severity: 'hint' }];
+}
+
+/** Returns the error of a build with its file and line, for a notification or in place of the output. */
+export function errorText(built: RenderedKustomization, files: Sources): string | undefined {
+  if (built.error === undefined || built.uncertainty !== undefined) return built.error;
+  const { uri, range, message } = failureOf(built, files);
+  const file = files.get(uri);
+  if (!file) return message;
+  const name = decodeURIComponent(uri.split('/').slice(-2).join('/'));
+  return `${name}:${new LineMap(file.manifest.text).positionAt(range.start).line + 1}: ${message}`;
+}
+
+function failureOf({ error = '', unreadable = '' }: RenderedKustomization, files: Sources): RenderFailure {
+  const file = files.get(unreadable);
+  return (file && syntaxFailure(file)) ?? kustomizeFailure(files, error);
 }
 
 function syntaxFailure({ uri, manifest }: ManifestFile): RenderFailure | undefined {

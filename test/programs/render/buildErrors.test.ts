@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { buildToApply } from '../../../src/render/kustomize/buildToApply.worker.ts';
 import { assertFindings, type Files, messagesOf, temporaryFolder, useRealPrograms } from './support.ts';
 
 // Each error of the real Kustomize becomes one sentence on the line that causes it.
@@ -185,6 +186,26 @@ for (const [name, [files, message]] of Object.entries(cases))
       isInOverlay ? message : `${message} Found in overlay production.`,
     ]);
   });
+
+test('gives Apply the same sentence, with its file and line', async (t) => {
+  const errorOf = async (files: Files): Promise<string | undefined> => {
+    const root = await temporaryFolder(t, files);
+    const request = { folder: join(root, 'production'), workspace: [root], approved: [] };
+    return (await buildToApply(request, process.env)).error;
+  };
+  assert.equal(await errorOf(inOverlay('')), undefined);
+  assert.equal(await errorOf(inBase(replicas)), `base/kustomization.yaml:4: ${noWorkload}`);
+  // Kustomize's own error has both Secrets.
+  const twin = secret.replace('name: a', 'name: a, namespace: other');
+  assert.equal(
+    await errorOf(inOverlay('  - twin.yaml\nnamespace: shop', { 'production/twin.yaml': twin })),
+    'production/kustomization.yaml:4: Several resources become Secret "a" in this namespace.',
+  );
+  assert.match(
+    (await errorOf(inBase('helmCharts: [{name: a}]'))) ?? '',
+    /^base\/.*must specify --enable-helm\.$/,
+  );
+});
 
 test('names CR line endings as the reason why a kustomization is skipped', async (t) => {
   const root = await temporaryFolder(

@@ -1,6 +1,5 @@
 import type { Env } from '../../../kube/auth/types.ts';
 import type { KubeObject } from '../../../manifests/yaml/parse.ts';
-import { kustomize } from '../../../render/kustomize/kustomize.worker.ts';
 import { renderRequests } from '../../../render/protocol.ts';
 import { knownNamespaces, liveSession } from '../../../state/session/lookups.ts';
 import type { Services } from '../../../state/session/services.ts';
@@ -23,7 +22,10 @@ export function serveRendering({ router, sessions, log }: Services, env: Env): v
     const code = await import('./outputs.worker.ts');
     return (outputs ??= new code.Outputs(env));
   };
-  router.on(renderRequests.kustomization, (request, signal) => kustomize(request, env, signal));
+  router.on(renderRequests.kustomization, async (request, signal) => {
+    const { buildToApply } = await import('../../../render/kustomize/buildToApply.worker.ts');
+    return buildToApply(request, env, signal);
+  });
   router.on(renderRequests.overlaySets, async (request, signal) => {
     const { readOverlaySets } = await import('../../../render/kustomize/overlaySets.worker.ts');
     return readOverlaySets(request, env, signal);

@@ -92,9 +92,17 @@ export class Kubeconfig {
         l10n.t('Cluster "{0}" of context "{1}" is missing or has no server.', context.cluster, name),
       );
     }
-    if (!isValidAddress(cluster.server) || !/^https?:/.test(cluster.server)) {
+    if (mayHavePassword(cluster.server)) {
       throw this.#bad(
-        l10n.t('Cluster "{0}" has an invalid server address. Use an https:// URL without "@".', cluster.name),
+        l10n.t(
+          'Cluster "{0}" has an invalid server address. Remove the user name and password, or write an "@" in its path as %40.',
+          cluster.name,
+        ),
+      );
+    }
+    if (!URL.canParse(cluster.server) || !/^https?:/.test(cluster.server)) {
+      throw this.#bad(
+        l10n.t('Cluster "{0}" has an invalid server address. Use an https:// URL.', cluster.name),
       );
     }
     // Without TLS, no credentials are sent, so the user may be missing.
@@ -162,14 +170,13 @@ function isSameEntry(a: UserEntry, b: UserEntry | undefined): boolean {
   return isSameJson(contentOf(a), contentOf(b));
 }
 
-/** The credentials were removed, so an `@` may end a password that has an unescaped `/`, `?` or `#`. */
-function isValidAddress(server: string): boolean {
-  return URL.canParse(server) && !server.includes('@');
+/** Loading removes credentials. A remaining `@` may end a password with an unescaped `/`, `?` or `#`. */
+function mayHavePassword(server: string): boolean {
+  return server.includes('@');
 }
 
-/** An invalid address can still contain a password. */
 function shownServer(cluster: ClusterEntry | undefined): string {
-  return cluster && isValidAddress(cluster.server) ? cluster.server : '';
+  return cluster && URL.canParse(cluster.server) && !mayHavePassword(cluster.server) ? cluster.server : '';
 }
 
 // kubectl rejects the same combinations of fields, but only in the context that it uses (client-go,

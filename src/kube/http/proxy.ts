@@ -21,11 +21,13 @@ export function proxyFor(server: URL, proxyUrl: string | undefined, env: Env): U
 function parseProxy(text: string, from: string): URL {
   const known = ['http:', 'https:', 'socks5:', 'socks5h:'];
   const url = URL.parse(text);
-  if (url && known.includes(url.protocol)) return url;
+  // After a password with an unescaped `/`, `?` or `#`, the user name would count as the host.
+  if (url && known.includes(url.protocol) && !(url.pathname + url.search + url.hash).includes('@'))
+    return url;
   throw new UserError({
     code: 'bad-kubeconfig',
     message: l10n.t('Invalid proxy address in {0}.', from),
-    remedy: l10n.t('It must start with http://, https:// or socks5://.'),
+    remedy: l10n.t('It must start with http://, https:// or socks5://. Percent-encode a password.'),
   });
 }
 

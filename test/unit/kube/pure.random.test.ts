@@ -87,10 +87,11 @@ test('chooses the proxy like kubectl', () => {
   assert.ok(by('10.1.2.3', 'https://10.1.2.3:6443'));
   assert.ok(by('fd00::/8', 'https://[fd00::1]:6443'));
   assert.ok(!by('nonsense/99', 'https://10.1.2.3'));
-  assert.throws(
-    () => proxyFor(server, 'ftp://user:secret@p', {}),
-    (e: unknown) => e instanceof UserError && e.code === 'bad-kubeconfig' && !e.message.includes('secret'),
-  );
+  for (const address of ['ftp://user:secret@p', 'http://user:123/secret@p', 'socks5://user:1#secret@p'])
+    assert.throws(
+      () => proxyFor(server, address, {}),
+      (e: unknown) => e instanceof UserError && e.code === 'bad-kubeconfig' && !e.message.includes('secret'),
+    );
 });
 
 function deleted(kind: string, name = kind, apiVersion = 'v1') {

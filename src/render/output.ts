@@ -29,7 +29,7 @@ export interface Output {
   readonly text: string;
   readonly objects: readonly KubeObject[];
   readonly files: Sources;
-  /** The program's error message. */
+  /** Why there is no output. */
   readonly error: string | undefined;
   readonly skippedSources: readonly SkippedSource[];
   /** Returns the findings at their causes. A cause that affects several objects is reported once. */

@@ -52,7 +52,7 @@ export interface Rendered {
   readonly sources: readonly SourceFile[];
   /** The objects as YAML. Empty after an error, unless the error is that this text is invalid. */
   readonly text: string;
-  /** The program's error message. */
+  /** Why the program has failed, or didn't run. */
   readonly error?: string;
   /** True if the error is one of our limits, so the files may be valid. */
   readonly wasStopped?: true;

@@ -81,7 +81,7 @@ journey(
     await output(/LEVEL: info[^]*app:one/);
     await errors(window, /^$/);
     git('switch', 'renamed');
-    await output(/^# staging\/kustomization\.yaml:\d+: replicas matches no .* "web"\.$/);
+    await output(/^# kustomization\.yaml:\d+: replicas matches no .* "web"\.$/);
     await errors(window, /^shop\/staging\/kustomization\.yaml: .*web/);
     git('switch', 'settings');
     await output(/LEVEL: debug/);

@@ -155,7 +155,7 @@ function withNote<T extends Noted>(finding: T, note: string): T {
 }
 
 /** Leaves out the folders that a file or folder shares with `file`. */
-function shortPath(uri: string, file: string): string {
+export function shortPath(uri: string, file: string): string {
   const steps = decodeURIComponent(uri).replace(/\/$/, '').split('/');
   const own = decodeURIComponent(file).toLowerCase().split('/');
   return steps.slice(steps.findIndex((step, i) => step.toLowerCase() !== own[i])).join('/');

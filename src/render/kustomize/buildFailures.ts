@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { LineMap } from '../../base/text.ts';
+import { shortPath } from '../../manifests/lint/sources.ts';
 import { syntaxProblems } from '../../manifests/lint/syntax.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { parse } from '../../manifests/yaml/parse.ts';
@@ -54,12 +55,13 @@ export function buildFailures(built: RenderedKustomization, files: Sources): rea
 
 /** Returns the error of a build with its file and line, for a notification or in place of the output. */
 export function errorText(built: RenderedKustomization, files: Sources): string | undefined {
-  if (built.error === undefined || built.uncertainty !== undefined) return built.error;
+  if (built.error === undefined) return undefined;
   const { uri, range, message } = failureOf(built, files);
   const file = files.get(uri);
   if (!file) return message;
-  const name = decodeURIComponent(uri.split('/').slice(-2).join('/'));
-  return `${name}:${new LineMap(file.manifest.text).positionAt(range.start).line + 1}: ${message}`;
+  const { line } = new LineMap(file.manifest.text).positionAt(range.start);
+  // An error without a known line is on the first one.
+  return `${shortPath(uri, built.uri)}${line === 0 ? '' : `:${line + 1}`}: ${message}`;
 }
 
 function failureOf({ error = '', unreadable = '' }: RenderedKustomization, files: Sources): RenderFailure {

@@ -4,12 +4,15 @@ import { indexSources } from '../trace.ts';
 import { errorText } from './buildFailures.ts';
 import { kustomize } from './kustomize.worker.ts';
 
-/** Like {@link kustomize}, but an error is one sentence, because Kustomize's own can quote whole Secrets. */
+/** Like {@link kustomize}, but an error is one sentence instead of Kustomize's chain of errors. */
 export async function buildToApply(
   request: KustomizationRequest,
   env: Env,
   signal?: AbortSignal,
 ): Promise<RenderedKustomization> {
   const built = await kustomize(request, env, signal);
-  return { ...built, error: errorText(built, indexSources(built.sources)) };
+  const remote = request.approved.find((reference) => built.error?.includes(`'${reference}'`));
+  // The error of a remote resource can name files that also exist here.
+  const error = errorText(built, indexSources(remote ? [] : built.sources));
+  return { ...built, error: remote ? `${remote}: ${error ?? ''}` : error };
 }

@@ -210,7 +210,7 @@ function notAnObject({ entry, files }: Fault): RenderFailure | undefined {
 function namespaceConflict({ suspects, cause }: Fault): RenderFailure | undefined {
   const [, kind = '', name = ''] = /previousKinds":"(\w+)(?:,[\w,]*)?","[\w./]*":"([^",]*)/.exec(cause) ?? [];
   return failure(
-    suspects.find(({ field }) => field === 'namespace'),
+    suspects.find(({ field }) => field === 'namespace') ?? suspects[0],
     l10n.t('Several resources become {0} "{1}" in this namespace.', kind, name),
   );
 }

@@ -199,7 +199,16 @@ test('gives Apply the same sentence, with its file and line', async (t) => {
   const twin = secret.replace('name: a', 'name: a, namespace: other');
   assert.equal(
     await errorOf(inOverlay('  - twin.yaml\nnamespace: shop', { 'production/twin.yaml': twin })),
-    'production/kustomization.yaml:4: Several resources become Secret "a" in this namespace.',
+    'kustomization.yaml:4: Several resources become Secret "a" in this namespace.',
+  );
+  const moved = inOverlay('  - twin.yaml\ntransformers: [move.yaml]', {
+    'production/twin.yaml': twin,
+    'production/move.yaml':
+      'apiVersion: builtin\nkind: NamespaceTransformer\nmetadata: {name: a, namespace: b}\nfieldSpecs: [{path: metadata/namespace, create: true}]',
+  });
+  assert.equal(
+    await errorOf(moved),
+    'kustomization.yaml: Several resources become Secret "a" in this namespace.',
   );
   assert.match(
     (await errorOf(inBase('helmCharts: [{name: a}]'))) ?? '',

@@ -9,6 +9,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { ensureKubectl } from '../../../dev/cluster/binaries.ts';
+import { buildToApply } from '../../../src/render/kustomize/buildToApply.worker.ts';
 import { kustomize } from '../../../src/render/kustomize/kustomize.worker.ts';
 import { temporaryFolder, writeFiles, type Files } from './support.ts';
 
@@ -109,6 +110,22 @@ test('downloads only approved resources', async (t) => {
   const blocked = [await build(), await build(remote.slice(1))].map((built) => built.remote);
   assert.deepEqual([blocked, requests], [[remote, remote], []]);
   assert.match((await build(remote)).text, /name: a\n.*name: b-/s);
+});
+
+test("names the remote resource that can't be built, and blames no local file", async (t) => {
+  const { root, write } = await workspace(t);
+  const base = `${(await serve(t, root)).origin}/base.git`;
+  await write({
+    'base.git/kustomization.yaml': 'resources: [a.yaml]',
+    'app/kustomization.yaml': `resources: [a.yaml, '${base}']`,
+    'app/a.yaml': configMap,
+  });
+  await commit(join(root, 'base.git'));
+  const { error } = await buildToApply(
+    { folder: join(root, 'app'), workspace: [root], approved: [base] },
+    env,
+  );
+  assert.match(error ?? '', /^http:\S+base\.git: (?!.*accumulat).*a\.yaml/);
 });
 
 test('asks before a transformer downloads a file', async (t) => {

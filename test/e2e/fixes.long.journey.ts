@@ -63,8 +63,8 @@ async function walk({ window, cluster, t }: Journey): Promise<void> {
     await window.milestone(`${name}-plan`);
     await window.dialog('Apply');
     if (isRunning) {
-      await window.until(name, /rollout blocked/i);
-      await window.menu(name, 'Unblock Rollout');
+      // The page comes back when the editor closes, and its focus would close a row's menu.
+      await window.webview.getByRole('button', { name: 'Unblock Rollout' }).click();
       await window.dialog('Delete');
     }
     await untilReady(cluster, namespace, name);

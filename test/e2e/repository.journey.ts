@@ -110,12 +110,14 @@ journey(
     await window.openFile('alone/kustomization.yaml');
     await window.command('kubesets.showRenderedChart');
     await output(/alone-web/);
-    for (let round = 0; round < 2; round++) {
-      await rm(join(outside, 'base'), { recursive: true });
+    for (const deleted of ['base', '.', 'base']) {
+      await rm(join(outside, deleted), { recursive: true });
       await output(/^# .*exist/);
       await restore();
       await output(/alone-web/);
     }
+    await writeFile(join(outside, 'base/web.yaml'), web('api'));
+    await output(/alone-api/);
 
     await window.command('workbench.action.closeAllEditors');
     await window.openView('Kube Sets');

@@ -3,6 +3,7 @@ import { type Disposable, DisposableStore } from '../../../base/disposable.ts';
 import { memo } from '../../../base/memo.ts';
 import { pendingWork } from '../../../base/pendingWork.ts';
 import { type Clock, Throttle } from '../../../base/timers.ts';
+import { foldersAbove } from '../../../manifests/workspace/repository/uris.ts';
 import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
 import { inputsOf, type Rendering } from './rendering.ui.ts';
 
@@ -60,7 +61,8 @@ export class InputWatcher extends DisposableStore {
       const isTree = type !== 'file' && isOutside(uri);
       if (isTree) add(uri, '**');
       for (const file of inputsOf(rendering).filter(isOutside))
-        if (!isTree || !`${file.path}/`.startsWith(`${uri.path}/`)) add(vscode.Uri.joinPath(file, '..'), '*');
+        if (!isTree || !`${file.path}/`.startsWith(`${uri.path}/`))
+          for (const folder of foldersUpTo(file, uri)) add(vscode.Uri.parse(folder), '*');
     }
     for (const [key, watcher] of this.#watchers) {
       if (wanted.has(key)) continue;
@@ -77,4 +79,14 @@ export class InputWatcher extends DisposableStore {
       store.add(event((file) => this.#deps.changed(file, false)));
     return store;
   }
+}
+
+/**
+ * Returns the folders around an input, up to the first that it shares with `other`. Each needs a watcher,
+ * because a watcher doesn't report the deletion of its own folder.
+ */
+function foldersUpTo(input: vscode.Uri, other: vscode.Uri): readonly string[] {
+  const folders = foldersAbove(String(input));
+  const unshared = folders.filter((folder) => !String(other).startsWith(`${folder}/`));
+  return folders.slice(0, unshared.length + 1);
 }

@@ -85,9 +85,17 @@ journey(
     await window.command('workbench.action.togglePanel');
     await isFollowed();
     await window.milestone('follows-beside-a-panel');
-    await window.page.setViewportSize({ width: 900, height: 400 });
+    // If lines wrap differently before VS Code has drawn a scroll, it returns to the previous position.
+    const resize = async (width: number, height: number): Promise<void> => {
+      await window.idle();
+      await window.page.evaluate(
+        'new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))',
+      );
+      await window.page.setViewportSize({ width, height });
+    };
+    await resize(900, 400);
     await isFollowed();
-    await window.page.setViewportSize({ width: 1280, height: 800 });
+    await resize(1280, 800);
     await isFollowed();
     await window.command('workbench.action.togglePanel');
     await window.bridge.run(async ({ languages, window: { activeTextEditor } }) => {

@@ -132,21 +132,14 @@ function affectsEachPod(risk: DescribedRisk): boolean {
 /** Every value of a risk to data counts. Each item of a list is a term, so the list may get shorter. */
 function dataRiskTerms(risk: DescribedRisk): readonly Term[] {
   if (risk.level !== 'data' || repeatsDeletedData(risk)) return [];
-  const {
-    message: news,
-    headline: _headline,
-    brief: _brief,
-    condition: _condition,
-    objects = [],
-    ...values
-  } = risk;
+  const { message, headline, outcome: _outcome, condition: _condition, objects = [], ...values } = risk;
   const fields = Object.entries<unknown>({ ...values, objects: objects.map(nameKey) });
   const podFields = affectsEachPod(risk) ? ['objects', 'pods', 'nodes'] : [];
   const decisive = fields.filter(([name]) => !podFields.includes(name)).map(([, value]) => value);
   const scalars = decisive.filter((value) => !Array.isArray(value));
   const items = decisive.filter((value) => Array.isArray(value)).flat();
   const keys = [keyOf(scalars), ...items.map((item) => keyOf(scalars, item))];
-  return keys.map((key) => ({ key, news }));
+  return keys.map((key) => ({ key, news: headline ?? message }));
 }
 
 function repeatsDeletedData(risk: DescribedRisk): boolean {
@@ -159,7 +152,7 @@ function dangerTerms(risk: DescribedRisk): readonly Term[] {
   if (risk.level === 'data' || risk.headline === undefined) return [];
   const { namespace, set, name, first }: Record<string, unknown> = { ...risk };
   const keyFor = (...danger: readonly string[]) => keyOf(...danger, namespace, set ?? name ?? first);
-  const term = { key: keyFor(risk.code), news: risk.message };
+  const term = { key: keyFor(risk.code), news: risk.headline };
   const lasting = { ...term, key: keyFor(risk.code, 'lasting'), covers: [term.key] };
   if (risk.code === 'no-ready-pod')
     return [{ ...(risk.isTemporary ? term : lasting), covers: [term.key, keyFor('majority')] }];

@@ -7,6 +7,7 @@ import type { ApplyOutcome } from './model/applyOutcome.ts';
 import type { FieldChange } from './model/changeText.ts';
 import type { Availability, Effect } from './model/consequences.ts';
 import type { ObjectRef } from './model/refs.ts';
+import type { Workloads } from './model/workloads.ts';
 import type { KubectlCommand } from './steps/helpers/kubectl.ts';
 import type { Recovery } from './steps/stepHandler.ts';
 import type { Step } from './steps/table.worker.ts';
@@ -62,6 +63,8 @@ export interface Plan {
   readonly skipped?: readonly ObjectRef[];
   readonly newSets?: readonly NewSetData[];
   readonly availability: readonly Availability[];
+  /** The workloads of the objects that the effects and risks name. */
+  readonly workloads?: Workloads;
   readonly permissions: readonly Permission[];
   /** Empty if kubectl can't do the same safely. */
   readonly kubectl: readonly KubectlCommand[];

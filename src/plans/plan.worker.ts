@@ -9,6 +9,7 @@ import { deletedUids, type Effect } from './model/consequences.ts';
 import type { Change } from './model/diff.ts';
 import { isClaim, refOf, stepObject } from './model/item.ts';
 import { hidesClaimDeletion } from './model/unreadData.ts';
+import { findWorkloads } from './model/workloads.ts';
 import type { DescribedEffect, Plan, PlannedStep } from './plan.ts';
 import { bindingRisks } from './preflight/bindingRisks.worker.ts';
 import { ownerRisks } from './preflight/ownerRisks.worker.ts';
@@ -63,11 +64,19 @@ export async function completePlan(
     ...serverRisks(snapshot),
   ];
   const kept = keptObjects(snapshot, draft, healed);
+  const described = describeRisks(risks);
+  const named = [
+    ...effects,
+    ...kept,
+    ...described.flatMap(({ objects = [] }) => objects),
+    ...(drain ? [...drain.waiting, ...drain.crowdedOut] : []),
+  ];
   return {
     steps: steps.map((step) => ({ ...plannedStep(step), isUnderWay: isUnderWay(snapshot, step) })),
     extras: extrasOf(steps),
     effects,
-    risks: describeRisks(risks),
+    risks: described,
+    workloads: findWorkloads(healed.model, named),
     newSets: newSetData(healed),
     // A drain doesn't wait until a broken pod has healed.
     availability: (drain ? expected : healed).availability,

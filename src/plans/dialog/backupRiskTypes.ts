@@ -24,22 +24,18 @@ export interface SystemLimit {
   readonly others: Names;
 }
 
+/** The limits whose text is the headline. */
+const STATED_LIMITS = ['losesData', 'sealed', 'needsBootstrap'];
+
 /** What a backup means for a system and its passwords. */
 export const backupRiskTypes = {
   'must-be-suspended': defineRisk<{ set: string; starters: Names }>({
     meaning: 'Argo CD, Flux or KEDA could start the pods during a backup or restore',
     level: 'availability',
     losesData: false,
-    rank: () => 1,
     headline: ({ starters }) => l10n.t('{0} must be suspended.', namesText(starters, 2)),
-    message: ({ set, starters }) =>
-      sentences(
-        l10n.t('{0} must be suspended.', namesText(starters, 2)),
-        l10n.t(
-          "Kube Sets can't check the suspension. Without it, {0} may start halfway through the copy.",
-          set,
-        ),
-      ),
+    message: ({ set, starters }) => sentences(l10n.t('{0} must be suspended.', namesText(starters, 2)), suspensionText(set)),
+ outcome: ({ set }) => ({ reason: suspensionText(set) }),
   }),
   'scales-from-zero': defineRisk<{ set: string; name: string }>({
     meaning: 'An autoscaler with `minReplicas: 0` could start the pods during a backup or restore',
@@ -68,6 +64,7 @@ export const backupRiskTypes = {
         'The backup leaves out {0}, because it has only the claims of the templates.',
         namesText(claims),
       ),
+    headline: () => l10n.t('The backup will be incomplete.'),
   }),
   'system-limit': defineRisk<SystemLimit>({
     meaning:
@@ -78,8 +75,9 @@ export const backupRiskTypes = {
         : 'data',
     losesData: ({ limit }) => ['losesData', 'part', 'spansSets'].includes(limit),
     headline: (risk) =>
-      ['losesData', 'sealed', 'needsBootstrap'].includes(risk.limit) ? limitText(risk) : undefined,
+      STATED_LIMITS.includes(risk.limit) ? limitText(risk) : undefined,
     message: limitText,
+    outcome: ({ limit }) => ({ kind: limit === 'losesData' ? 'dataLost' : undefined, reason: STATED_LIMITS.includes(limit) ? '' : undefined }),
   }),
   'backup-password': defineRisk<{
     contents: Unread | 'saved' | 'none' | 'missing' | 'absent';
@@ -103,6 +101,7 @@ export const backupRiskTypes = {
       const reason = contents === 'missing' ? l10n.t('Its Secret or key is missing.') : unreadText(contents);
       return sentences(l10n.t('The backup lacks the password, so keep a copy of it.'), reason);
     },
+    outcome: ({ contents }) => (contents === 'saved' || contents === 'none' ? { kind: 'note' } : {}),
   }),
   'other-directory': defineRisk<{ title: string; from: string; to: string }>({
     meaning: 'A server looks for its data in another folder than the backup has it in',
@@ -132,6 +131,7 @@ export const backupRiskTypes = {
         readers.length > 0 && l10n.t('Restart its other readers afterward: {0}.', namesText(readers, 3)),
         !areAllKnown && l10n.t("Couldn't check all of its readers."),
       ),
+    outcome: () => ({ kind: 'warning' }),
   }),
   'password-not-restored': defineRisk<UnwrittenPassword>({
     meaning: "_Restore_ can't give a variable the backup's password",
@@ -144,6 +144,10 @@ export const backupRiskTypes = {
       ),
   }),
 };
+
+function suspensionText(set: string): string {
+  return l10n.t("Kube Sets can't check the suspension. Without it, {0} may start halfway through the copy.", set);
+}
 
 export function limitText({ limit, title, set, others }: SystemLimit): string {
   switch (limit) {

@@ -27,7 +27,6 @@ export const copyRiskTypes = {
     meaning: '[_Back Up_ and _Restore_](backups.md) stop a StatefulSet, and then give it its count again',
     level: 'availability',
     losesData: false,
-    headline: ({ set, isRunning }) => (isRunning ? l10n.t('{0} will be stopped meanwhile.', set) : undefined),
     message({ set, replicas, isRunning }) {
       if (replicas === 0) return l10n.t('{0} is stopped, and stays so.', set);
       if (isRunning) return l10n.t('{0} will be stopped meanwhile.', set);
@@ -37,13 +36,14 @@ export const copyRiskTypes = {
         replicas,
       );
     },
+    headline: ({ set, isRunning }) => isRunning ? l10n.t('{0} is down until the copy is done.', set) : undefined,
+ outcome: ({ isRunning }) => isRunning ? { kind: 'down', aside: l10n.t('until the copy is done'), reason: '' } : { kind: 'note' },
   }),
   'data-replaced': defineRisk<Replacement>({
     meaning: '_Restore_ replaces all files in the claims of a StatefulSet',
     level: 'data',
     losesData: true,
-    rank: () => -2,
-    headline: () => l10n.t('Its present data will be lost.'),
+    headline: () => l10n.t('The present data will be lost.'),
     message: ({ objects, origin, images, createdAt, bytes, wasKilled }) =>
       sentences(
         l10n.t(
@@ -54,36 +54,39 @@ export const copyRiskTypes = {
           origin.namespace,
           [...images.slice(0, 2), dateText(createdAt), sizeText(bytes)].join(', '),
         ),
-        wasKilled && l10n.t('A pod was killed before that backup, so it may have to recover.'),
+        killedText({ wasKilled }),
       ),
+    outcome: (risk) => ({ kind: 'dataLost', rank: -1, reason: sentences(backupText(risk), killedText(risk)) }),
   }),
   'deleted-first': defineRisk({
     meaning: "_Restore_ deletes the present data before it copies, because both copies wouldn't fit",
     level: 'data',
     losesData: true,
-    rank: () => -3,
-    headline: () => l10n.t('Its present data is deleted first.'),
+    headline: () => l10n.t('The present data is deleted first.'),
     message: () =>
       l10n.t(
         'No data has changed so far. If the restore then fails or you cancel it, there is nothing to go back to. With Grow Volumes, both copies may fit.',
       ),
+    outcome: () => ({ kind: 'dataLost', rank: -2 }),
   }),
   'newer-writes': defineRisk<{ set: string; goesBack: boolean }>({
     meaning: 'A StatefulSet may have run since its restore was interrupted',
     level: 'data',
     losesData: true,
-    headline: () => l10n.t('Its newer writes will be lost.'),
+    headline: () => l10n.t('Newer writes will be lost.'),
     message: ({ set, goesBack }) =>
       sentences(
         l10n.t('{0} may have run since the interruption. What it has written since will be lost.', set),
         goesBack && l10n.t("A claim that wasn't swapped yet keeps it, so the claims may no longer match."),
       ),
+    outcome: () => ({ kind: 'dataLost' }),
   }),
   'restore-undone': defineRisk<{ set: string }>({
     meaning: 'An interrupted restore goes back',
     level: 'availability',
     losesData: false,
     message: ({ set }) => l10n.t('{0} gets its data from before the restore.', set),
+    outcome: () => ({ kind: 'note' }),
   }),
   'restore-finished': defineRisk<{ set: string }>({
     meaning: 'An interrupted restore has already swapped all claims',
@@ -109,6 +112,15 @@ export const copyRiskTypes = {
       l10n.t("Not restored, because it isn't this StatefulSet's data: {0}.", namesText(folders, 5)),
   }),
 };
+
+function backupText({ origin: { name, context, namespace }, images, createdAt, bytes }: Replacement): string {
+  const facts = [...images.slice(0, 2), dateText(createdAt), sizeText(bytes)].join(', ');
+  return l10n.t('The backup is of {0} in {1}: {2}.', name, `${context}/${namespace}`, facts);
+}
+
+function killedText({ wasKilled }: Pick<Replacement, 'wasKilled'>): string {
+  return wasKilled ? l10n.t('A pod was killed before that backup, so it may have to recover.') : '';
+}
 
 /** Returns a text such as `2027-01-09 08:30 UTC (3h ago)`. */
 function dateText(date: string): string {

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { Basis } from '../../systems/dataLocation.ts';
 import { namesText, objectsText } from '../model/changeText.ts';
-import { defineRisk, type Names, type Objects, sentences } from './riskType.ts';
+import { defineRisk, type Names, type Objects, sentences, type Wording } from './riskType.ts';
 
-interface Loss extends Objects {
+interface Loss extends Objects<{ size?: string | undefined }> {
   /** With `contents` and `scale-down`, the objects take data with them that couldn't be read. */
   readonly type: 'claims' | 'terminating' | 'ephemeral' | 'objects' | 'contents' | 'scale-down';
   readonly isReclaimPolicyUnknown?: boolean;
@@ -19,9 +19,8 @@ export const dataRiskTypes = {
     meaning: 'Volume claims, volumes or other objects with data will be deleted',
     level: 'data',
     losesData: true,
-    headline: ({ type }) => (type === 'contents' ? undefined : l10n.t('Data will be lost.')),
     message: (loss) => (loss.type === 'contents' ? lossText(loss) : l10n.t('Data loss: {0}', lossText(loss))),
-    brief: lossText,
+    outcome: (loss) => loss.type === 'contents' ? {} : { kind: 'dataLost', reason: lossText(loss, 3) },
   }),
   'volume-released': defineRisk<Objects<{ volume?: string }>>({
     meaning: 'A claim will be deleted, but its data stays in a released PersistentVolume',
@@ -34,10 +33,7 @@ export const dataRiskTypes = {
         objectsText(objects),
         volumesText(objects),
       ),
-    brief: ({ objects }) =>
-      objects.length === 1
-        ? l10n.t('The old data stays in the released PersistentVolume {0}.', volumesText(objects))
-        : l10n.t('The old data stays in the released PersistentVolumes {0}.', volumesText(objects)),
+    outcome: ({ objects }) => ({ reason: objects.length === 1 ? l10n.t('It stays in the released PersistentVolume {0}.', volumesText(objects)) : l10n.t('It stays in the released PersistentVolumes {0}.', volumesText(objects)) }),
   }),
   'volume-gone': defineRisk<Objects>({
     meaning: 'A Lost claim will be deleted',
@@ -49,6 +45,7 @@ export const dataRiskTypes = {
         'Volume claims will be deleted: {0}. Their PersistentVolumes are already gone, so no disk is deleted.',
         objectsText(objects),
       ),
+    outcome: () => ({ kind: 'warning', reason: l10n.t('Their PersistentVolumes are already gone, so no disk is deleted.') }),
   }),
   retention: defineRisk<Retention>({
     meaning: 'A retention or reclaim policy will delete data later',
@@ -102,13 +99,14 @@ export const dataRiskTypes = {
             'If the old containers are still running, two pods with the same name may write to one volume and damage its data.',
           )
         : l10n.t('The old containers may keep running alongside the new ones.'),
-    brief: ({ reusesNames }) => (reusesNames ? l10n.t('Two pods may then write to one volume.') : ''),
+    outcome: ({ reusesNames }) => ({ reason: reusesNames ? l10n.t('Two pods may then write to one volume.') : '' }),
   }),
   'node-ready': defineRisk<{ node: string }>({
     meaning: 'The node of a force-deleted pod is ready',
     level: 'data',
     losesData: false,
     message: ({ node }) => l10n.t("Node {0} is ready, so you probably don't need force there.", node),
+    outcome: adviceOnNode,
   }),
   'node-not-ready': defineRisk<{ node: string }>({
     meaning: "The node of a force-deleted pod isn't ready",
@@ -116,6 +114,7 @@ export const dataRiskTypes = {
     losesData: false,
     message: ({ node }) =>
       l10n.t('Node {0} is not ready. Make sure that it is shut down, not just disconnected.', node),
+    outcome: adviceOnNode,
   }),
   'node-gone': defineRisk<{ node: string }>({
     meaning: 'The node of a force-deleted pod no longer exists',
@@ -123,12 +122,14 @@ export const dataRiskTypes = {
     losesData: false,
     message: ({ node }) =>
       l10n.t('Node {0} no longer exists. Make sure that its machine is shut down.', node),
+    outcome: adviceOnNode,
   }),
   'node-unknown': defineRisk<{ node: string }>({
     meaning: "The node of a force-deleted pod couldn't be read",
     level: 'data',
     losesData: false,
     message: ({ node }) => l10n.t("Couldn't read node {0}. Make sure that it is shut down.", node),
+    outcome: adviceOnNode,
   }),
   'ends-repair': defineRisk<Objects>({
     meaning: 'A pod that is stopped for [repair](repair.md) is replaced',
@@ -141,11 +142,10 @@ export const dataRiskTypes = {
         objectsText(objects),
       ),
   }),
-  'empty-dir': defineRisk<{ name: string; volumes: Names; hasClaims: boolean }>({
+  'empty-dir': defineRisk<{ name: string; volumes: Names; hasClaims: boolean; isDatabase?: boolean }>({
     meaning: 'A pod loses its data in an `emptyDir`',
     level: 'data',
     losesData: true,
-    headline: () => l10n.t('Files in emptyDir volumes will be lost.'),
     message: ({ name, volumes, hasClaims }) => {
       const names = namesText(volumes);
       return hasClaims
@@ -156,12 +156,12 @@ export const dataRiskTypes = {
             names,
           );
     },
+    outcome: ({ volumes, isDatabase }) => isDatabase ? { kind: 'dataLost', rank: 1 } : { kind: 'filesLost', aside: `emptyDir ${namesText(volumes, 3)}`, reason: l10n.t('They are in emptyDir volumes: {0}.', namesText(volumes, 3)) },
   }),
   'container-files': defineRisk<UnkeptDirectory & { name: string }>({
     meaning: "The data directory of a known system is, or may be, outside the pod's volumes",
     level: 'data',
     losesData: true,
-    headline: ({ isCertain }) => (isCertain ? l10n.t('Data will be lost.') : l10n.t('Data may be lost.')),
     message: ({ name, ...directory }) =>
       sentences(
         directoryText(directory),
@@ -170,6 +170,7 @@ export const dataRiskTypes = {
           ? l10n.t('The data that {0} has now is lost with the pod.', name)
           : l10n.t('The data that {0} has now may be lost with the pod.', name),
       ),
+    outcome: ({ isCertain }) => ({ kind: isCertain ? 'dataLost' : 'dataAtRisk' }),
   }),
   'host-path': defineRisk<Objects<{ node?: string }> & { paths: Names; isClosed: boolean }>({
     meaning: "A StatefulSet's pod may leave its data behind in a `hostPath`",
@@ -243,20 +244,28 @@ export const dataRiskTypes = {
   }),
 };
 
+function adviceOnNode({ node }: { node: string }): Wording {
+  return { kind: 'wayOut', names: [node] };
+}
+
 function volumesText(claims: readonly { readonly volume?: string }[]): string {
   const names = claims.flatMap(({ volume }) => volume ?? []);
   return namesText(names, 3);
 }
 
-function lossText(loss: Loss): string {
+function lossText(loss: Loss, maxNames?: number): string {
   return sentences(
-    lostObjectsText(loss),
+    lostObjectsText(loss, maxNames),
     loss.isReclaimPolicyUnknown && l10n.t('Only a volume with the reclaim policy Retain would stay.'),
   );
 }
 
-function lostObjectsText({ type, objects }: Loss): string {
-  const [count, names, kind = ''] = [objects.length, objectsText(objects), objects[0]?.kind];
+function lostObjectsText({ type, objects }: Loss, maxNames: number | undefined): string {
+  const [size, ...otherSizes] = new Set(objects.map((object) => object.size));
+  const list = objectsText(objects, maxNames);
+  const sizeText = objects.length === 1 ? size : l10n.t('{0} each', size ?? '');
+  const names = maxNames && size && otherSizes.length === 0 ? `${list} (${sizeText})` : list;
+  const [count, kind = ''] = [objects.length, objects[0]?.kind];
   const isOne = count === 1;
   switch (type) {
     case 'contents':

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { sentence } from '../../base/text.ts';
 import { namesText, objectsText, qualifiedName } from '../model/changeText.ts';
+import { outcomeKinds } from './outcomeKinds.ts';
 import { defineRisk, type Names, type Objects, sentences } from './riskType.ts';
 
 /** What keeps pods on a node. */
@@ -19,10 +20,11 @@ export const drainRiskTypes = {
     meaning: "A [drain](drains.md) can't finish, for example because of a PodDisruptionBudget",
     level: 'availability',
     losesData: false,
-    rank: () => -1,
     headline: blockedHeadline,
-    message: (blocker) => sentences(blockedHeadline(blocker), blockerText(blocker)),
-    brief: blockerText,
+    message: (blocker) => sentences(blockedHeadline(blocker), blockerText(blocker), unblockingText(blocker)),
+ outcome: (blocker) => ({ kind: 'blocked', rank: Number('unless' in blocker && blocker.unless !== undefined),
+ aside: ['budget', 'budgets', 'syncFailed'].includes(blocker.type) ? l10n.t('by its budget') : blockerText(blocker),
+ reason: blockerText(blocker), wayOut: unblockingText(blocker) }),
   }),
   'drain-force': defineRisk<Objects>({
     meaning: 'A drain evicts pods without a controller, or whose DaemonSet is gone. kubectl needs `--force`',
@@ -32,18 +34,15 @@ export const drainRiskTypes = {
       length === 1 ? l10n.t("A pod won't come back.") : l10n.t("{0} pods won't come back.", length),
     message: ({ objects }) =>
       l10n.t('No controller will re-create {0}.', objectsText(objects, Infinity, true)),
-    brief: ({ objects }) => l10n.t('No controller will re-create {0}.', objectsText(objects, 3, true)),
+    outcome: ({ objects }) => ({ kind: 'staysDown', names: objects.map(qualifiedName), aside: l10n.t('no controller'), reason: l10n.t('No controller will re-create {0}.', objectsText(objects, 3, true)) }),
   }),
   'drain-fails-job': defineRisk<Objects>({
     meaning: 'A drain evicts the pod of a Job that has no retry left',
     level: 'availability',
     losesData: false,
     headline: ({ objects }) => l10n.t('Job {0} will fail.', objectsText(objects, 3)),
-    message: ({ objects }) =>
-      sentences(
-        l10n.t('Job {0} will fail.', objectsText(objects, 3)),
-        l10n.t("An eviction counts as a failure, and it won't be retried. Wait until the Job is done."),
-      ),
+    message: ({ objects }) => sentences(l10n.t('Job {0} will fail.', objectsText(objects, 3)), noRetryText(), jobWayOut()),
+ outcome: ({ objects }) => ({ kind: 'staysDown', names: objects.map(({ name }) => `Job ${name}`), aside: l10n.t('fails'), reason: noRetryText(), wayOut: jobWayOut() }),
   }),
   'drain-restarts-job': defineRisk<Objects>({
     meaning: 'A drain evicts the pod of a Job, which starts it again',
@@ -55,12 +54,12 @@ export const drainRiskTypes = {
     meaning: 'A drain evicts all ready pods of a Deployment',
     level: 'availability',
     losesData: false,
-    headline: ({ names, isLasting }) =>
-      isLasting ? l10n.t('No pod of {0} will be ready.', namesText(names, 3)) : undefined,
     message: ({ names, isLasting }) =>
       isLasting
         ? l10n.t('No pod of {0} will be ready.', namesText(names, 3))
         : l10n.t('Without a ready pod until a new one has started: {0}.', namesText(names, 6)),
+    headline: ({ names, isLasting }) => isLasting ? outcomeKinds.down.title(namesText(names, 3), names.length === 1) : undefined,
+ outcome: ({ names, isLasting }) => ({ kind: isLasting ? 'down' : 'brieflyDown', names, reason: '' }),
   }),
   'drain-empty-dir': defineRisk<Objects<{ volumes?: Names }>>({
     meaning: 'A drain evicts pods with `emptyDir` volumes. kubectl needs `--delete-emptydir-data`',
@@ -80,11 +79,19 @@ export const drainRiskTypes = {
   }),
 };
 
+const noRetryText = (): string => l10n.t("An eviction counts as a failure, and it won't be retried.");
+const jobWayOut = (): string => l10n.t('Wait until the Job is done.');
+
+function unblockingText(blocker: Objects & DrainBlocker): string | undefined {
+  if (blocker.type !== 'budget' || !blocker.isUnhealthy) return undefined;
+  return l10n.t('Use Delete Pod for {0}, or set unhealthyPodEvictionPolicy: AlwaysAllow in {1}.', objectsText(blocker.objects, 3), blocker.budget);
+}
+
 function blockedHeadline(blocker: DrainBlocker): string {
   if (blocker.type !== 'budget') return l10n.t("The drain can't finish.");
   if (blocker.unless === 'node') return l10n.t("The drain can't finish, unless a node is added.");
   if (blocker.unless === 'operator') return l10n.t("The drain can't finish, unless an operator allows it.");
-  return blocker.awaited.length > 0 && !blocker.isDeadlock
+  return blocker.awaited.length > 0 && !blocker.isDeadlock && !blocker.isUnhealthy
     ? l10n.t("The drain can't finish without {0}.", namesText(blocker.awaited, 3))
     : l10n.t("The drain can't finish.");
 }
@@ -124,10 +131,11 @@ function blockerText(blocker: Objects & DrainBlocker): string {
 }
 
 function budgetText(
-  { budget, awaited, isDeadlock }: DrainBlocker & { type: 'budget' },
+  { budget, awaited, isDeadlock, isUnhealthy }: DrainBlocker & { type: 'budget' },
   pods: string,
 ): string {
   const names = namesText(awaited, 3);
+  if (isUnhealthy) return l10n.t("PodDisruptionBudget {0} keeps {1} on the node, although not ready.", budget, pods);
   if (awaited.length === 0)
     return l10n.t("PodDisruptionBudget {0} doesn't allow the eviction of {1}.", budget, pods);
   return isDeadlock

@@ -11,60 +11,36 @@ export interface Extra {
 
 const MAX_NAMES = 3;
 
-const sentences = {
-  recreateSets: (names: string, isOne: boolean) =>
+/** In the order of the dialog. `podsReturn` means that deleted pods are certain to be re-created. */
+const texts: Record<ExtraType, (names: string, isOne: boolean, podsReturn: boolean) => string> = {
+  retainVolumes: (names) => l10n.t('sets the reclaim policy of {0} to Retain', names),
+  detachClaims: (names) => l10n.t('detaches the claims from {0} first', names),
+  recreateSets: (names, isOne) =>
     isOne
-      ? l10n.t(
-          "StatefulSet {0} can't change in place, so it is re-created. That alone doesn't restart ready pods.",
-          names,
-        )
-      : l10n.t(
-          "StatefulSets {0} can't change in place, so they are re-created. That alone doesn't restart ready pods.",
-          names,
-        ),
-  replacePods(names: string, isOne: boolean, podsReturn: boolean) {
-    if (podsReturn) {
-      return isOne
-        ? l10n.t("Pod {0} will be re-created, because it isn't ready and would block the change.", names)
-        : l10n.t("Pods {0} will be re-created, because they aren't ready and would block the change.", names);
-    }
-    return isOne
-      ? l10n.t("Pod {0} will be deleted, because it isn't ready and would block the change.", names)
-      : l10n.t("Pods {0} will be deleted, because they aren't ready and would block the change.", names);
-  },
-  restartPods: (names: string) =>
-    l10n.t('The update strategy is OnDelete, so Kube Sets deletes {0} itself.', names),
-  deleteClaims: (names: string, isOne: boolean) =>
+      ? l10n.t('re-creates StatefulSet {0}, which keeps its pods', names)
+      : l10n.t('re-creates StatefulSets {0}, which keep their pods', names),
+  restorePolicy: () => l10n.t('restores its retention policy'),
+  addPartition: (names) =>
+    l10n.t('gives {0} rollingUpdate.partition: 0, or pods would return outdated (remove rollingUpdate before you change the strategy)', names),
+  replacePods: (names, _isOne, podsReturn) =>
+    podsReturn
+      ? l10n.t('re-creates {0}, which would block the change (not ready)', names)
+      : l10n.t('deletes {0}, which would block the change (not ready)', names),
+  restartPods: (names) => l10n.t('deletes {0} itself (strategy OnDelete)', names),
+  deleteClaims: (names, isOne) =>
     isOne
-      ? l10n.t('The empty, unbound claim {0} is replaced.', names)
-      : l10n.t('The empty, unbound claims {0} are replaced.', names),
-  retainVolumes: (names: string, isOne: boolean) =>
-    isOne
-      ? l10n.t('Kube Sets keeps PersistentVolume {0} by setting its reclaim policy to Retain.', names)
-      : l10n.t('Kube Sets keeps PersistentVolumes {0} by setting their reclaim policy to Retain.', names),
-  detachClaims: (names: string) => l10n.t('The claims are detached from {0} first.', names),
-  addPartition: (names: string) =>
-    l10n.t(
-      '{0} gets rollingUpdate.partition: 0, or pods would return outdated. Remove rollingUpdate before you change the strategy.',
-      names,
-    ),
-  restorePolicy: () => l10n.t('Its retention policy is restored.'),
+      ? l10n.t('replaces the empty, unbound claim {0}', names)
+      : l10n.t('replaces the empty, unbound claims {0}', names),
 };
 
-/**
- * Returns up to two lines: one about the set and its volumes, and one about what is replaced.
- * @param podsReturn true if deleted pods are certain to be re-created
- */
-export function extraLines(extras: readonly Extra[], podsReturn = false): readonly string[] {
-  const lineOf = (...types: readonly Extra['type'][]): string =>
-    types
-      .flatMap((wanted) => extras.filter(({ type }) => type === wanted))
-      .map(({ type, names }) => sentences[type](namesText(names, MAX_NAMES), names.length === 1, podsReturn))
-      .join(' ');
-  return [
-    lineOf('retainVolumes', 'detachClaims', 'recreateSets', 'restorePolicy', 'addPartition'),
-    lineOf('replacePods', 'restartPods', 'deleteClaims'),
-  ].filter(Boolean);
+/** Returns one line with all extras, or an empty one. */
+export function extrasText(extras: readonly Extra[], podsReturn: boolean): string {
+  const clauses = Object.entries(texts).flatMap(([wanted, textOf]) =>
+    extras
+      .filter(({ type }) => type === wanted)
+      .map(({ names }) => textOf(namesText(names, MAX_NAMES, 3), names.length === 1, podsReturn)),
+  );
+  return clauses.length > 0 ? l10n.t('Also: {0}.', clauses.join('; ')) : '';
 }
 
 /** Returns the label of the gravest extra, or `action`. Pods don't count: every rollout replaces them. */

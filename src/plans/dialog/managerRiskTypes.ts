@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { type Manager, managerText } from '../../state/objects/managers.ts';
 import { namesText, objectsText } from '../model/changeText.ts';
 import type { ObjectRef } from '../model/refs.ts';
-import { defineRisk, type Names, sentences } from './riskType.ts';
+import { defineRisk, type Names, sentences, type Wording } from './riskType.ts';
 
 /** The state of a resource whose operator may not react. `mark` is a field, label or annotation. */
 export type OperatorState =
@@ -37,7 +37,6 @@ export const managerRiskTypes = {
       '[Somebody else](plan-reference.md#claims-at-risk) may delete volume claims because of the change',
     level: 'data',
     losesData: ({ areVolumesRetained }) => !areVolumesRetained,
-    rank: ({ areVolumesRetained }) => (areVolumesRetained ? 3 : 0),
     headline: ({ areVolumesRetained }) =>
       areVolumesRetained ? l10n.t('Volume claims may be deleted.') : l10n.t('Volume data may be lost.'),
     message: (risk) =>
@@ -47,21 +46,15 @@ export const managerRiskTypes = {
           l10n.t('These volume claims may be deleted: {0}.', objectsText(risk.objects)),
         volumesText(risk),
       ),
+    outcome: ({ areVolumesRetained }) => (areVolumesRetained ? { kind: 'warning' } : {}),
   }),
   'unknown-controller': defineRisk<ClaimValues & { actors: Names; isDangerous: boolean }>({
     meaning: 'The controller of a custom resource or finalizer reacts in an unknown way',
     level: ({ isDangerous }) => (isDangerous ? 'data' : 'other'),
     losesData: ({ isDangerous, areVolumesRetained }) => isDangerous && !areVolumesRetained,
-    rank: () => 3,
     headline: ({ actors, isDangerous }) => (isDangerous ? unknownText(actors) : undefined),
-    message: (risk) =>
-      risk.objects.length === 0
-        ? unknownText(risk.actors)
-        : sentences(
-            unknownText(risk.actors),
-            l10n.t('The effect on these volume claims is unknown: {0}.', objectsText(risk.objects)),
-            volumesText(risk),
-          ),
+    message: (risk) => sentences(unknownText(risk.actors), unknownEffectText(risk)),
+ outcome: (risk) => risk.isDangerous ? { kind: 'warning', reason: unknownEffectText(risk) } : { kind: 'unchecked' },
   }),
   managed: defineRisk<Managed & { state?: OperatorState }>({
     meaning: 'A [manager](plans.md#managers) may undo the change, or fail because of it',
@@ -69,6 +62,7 @@ export const managerRiskTypes = {
       action === 'replacePods' && manager.type !== 'operator' ? 'detail' : 'other',
     losesData: false,
     message: managedText,
+    outcome: managedOutcome,
   }),
 };
 
@@ -91,6 +85,11 @@ function unknownText(actors: Names): string {
     : l10n.t("Kube Sets can't predict what the controllers of {0} do.", namesText(actors, 2));
 }
 
+function unknownEffectText(risk: ClaimValues): string {
+  if (risk.objects.length === 0) return '';
+  return sentences(l10n.t('The effect on these volume claims is unknown: {0}.', objectsText(risk.objects)), volumesText(risk));
+}
+
 function volumesText({ areVolumesRetained, areVolumesKnown }: ClaimValues): string | undefined {
   if (areVolumesRetained) return l10n.t('Their data stays in PersistentVolumes (reclaim policy Retain).');
   return areVolumesKnown ? undefined : l10n.t("Can't check or retain all volumes.");
@@ -98,6 +97,13 @@ function volumesText({ areVolumesRetained, areVolumesKnown }: ClaimValues): stri
 
 export function managerName(manager: Managed['manager']): string {
   return manager.type === 'kubectl' ? 'kubectl apply --server-side' : managerText(manager);
+}
+
+function managedOutcome({ manager, action, state }: Managed & { state?: OperatorState }): Wording {
+  const name = managerName(manager);
+  if (action === 'replacePods' && manager.type !== 'operator') return {};
+  const isPlain = !state && manager.type !== 'operator' && action !== 'recreate';
+  return { kind: 'managed', names: [name], reason: isPlain ? l10n.t('{0} may undo this.', name) : undefined };
 }
 
 function managedText({ manager, action, state }: Managed & { state?: OperatorState }): string {

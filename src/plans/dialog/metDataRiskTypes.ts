@@ -53,8 +53,12 @@ export const metDataRiskTypes = {
       "The data of a known system meets an [image that isn't known to read it](systems.md#what-is-safe)",
     level: 'data',
     losesData: true,
-    headline: imageHeadline,
+    headline: (image) =>
+      image.change.type === 'version' && image.change.isUpgrade && image.upgradeTool && !image.isBackup
+        ? l10n.t("{0} {1} can't read the data of {2}.", image.title, image.change.to, image.set)
+        : imageHeadline(image),
     message: (image) => sentences(imageHeadline(image), imageAdvice(image)),
+    outcome: (image) => ({ reason: '', wayOut: imageAdvice(image) }),
   }),
   'unchecked-version': defineRisk<Server>({
     meaning: "It is unknown which version of a system has written a pod's data",
@@ -64,6 +68,7 @@ export const metDataRiskTypes = {
       isBackup
         ? l10n.t("Couldn't check which version of {0} wrote the backup.", title)
         : l10n.t("Couldn't check which version of {0} wrote the data of {1}.", title, set),
+    outcome: () => ({ kind: 'unchecked' }),
   }),
   'data-setting': defineRisk<NewSetting>({
     meaning: 'A [setting that the data remembers](systems.md#settings-that-last) changes',
@@ -71,15 +76,15 @@ export const metDataRiskTypes = {
     losesData: ({ isChanged }) => isChanged,
     headline: settingHeadline,
     message: (setting) => sentences(settingHeadline(setting), settingAdvice(setting)),
+    outcome: (setting) => setting.isChanged ? { reason: '', wayOut: settingAdvice(setting) } : { kind: 'unchecked' },
   }),
   'first-password': defineRisk<NewPassword>({
     meaning: 'A password that a system reads only at its first start meets existing data',
     level: 'availability',
     losesData: ({ isChanged }) => isChanged,
-    // Unlike an outage during a rollout, this lasts.
-    rank: () => 1,
     headline: ({ title, isChanged }) => (isChanged ? l10n.t('Logins to {0} may fail.', title) : undefined),
     message: passwordText,
+    outcome: ({ isChanged }) => (isChanged ? { kind: 'dataAtRisk', rank: 1 } : {}),
   }),
   'password-regenerated': defineRisk<{ namespace: string | undefined; name: string }>({
     meaning: 'A password is [generated](manifests.md#passwords) for volumes that already exist',
@@ -98,32 +103,29 @@ export const metDataRiskTypes = {
     level: 'data',
     losesData: true,
     headline: ({ set }) => l10n.t('{0} starts without the existing data.', set),
-    message: ({ set, claims, sharedServices: shared, movedServices: moved }) =>
-      sentences(
-        l10n.t('{0} starts without the existing data.', set),
-        l10n.t(
-          'The data stays in {0}, because claims are named after their StatefulSet.',
-          namesText(claims, 3),
-        ),
-        shared.length === 1 &&
-          l10n.t('Service {0} will reach both the old and the empty pods.', namesText(shared)),
-        shared.length > 1 &&
-          l10n.t('Services {0} will reach both the old and the empty pods.', namesText(shared, 3)),
-        moved.length === 1 && l10n.t('Service {0} will reach only the empty pods.', namesText(moved)),
-        moved.length > 1 && l10n.t('Services {0} will reach only the empty pods.', namesText(moved, 3)),
-      ),
+    message: (risk) => sentences(l10n.t('{0} starts without the existing data.', risk.set), newNameText(risk)),
+ outcome: (risk) => ({ reason: newNameText(risk) }),
   }),
   'earlier-volume': defineRisk<EarlierVolumes>({
     meaning: 'A claim gets another volume, or none, although its earlier one is Released',
     level: 'data',
     losesData: true,
-    // It explains why a password is regenerated, and why no volume matches.
-    rank: () => -0.5,
     headline: () => l10n.t('The earlier data stays behind.'),
     message: (earlier) => earlierVolumesText(earlier, Infinity),
-    brief: (earlier) => earlierVolumesText(earlier, 3),
+    // It explains why a password is regenerated, and why no volume matches.
+ outcome: (earlier) => ({ rank: -1, reason: earlierVolumesText(earlier, 3) }),
   }),
 };
+
+function newNameText({ claims, sharedServices: shared, movedServices: moved }: NewName): string {
+  return sentences(
+    l10n.t('The data stays in {0}, because claims are named after their StatefulSet.', namesText(claims, 3)),
+    shared.length === 1 && l10n.t('Service {0} will reach both the old and the empty pods.', namesText(shared)),
+    shared.length > 1 && l10n.t('Services {0} will reach both the old and the empty pods.', namesText(shared, 3)),
+    moved.length === 1 && l10n.t('Service {0} will reach only the empty pods.', namesText(moved)),
+    moved.length > 1 && l10n.t('Services {0} will reach only the empty pods.', namesText(moved, 3)),
+  );
+}
 
 function imageHeadline({ set, title, reader, change, isBackup, upgradeTool }: NewImage): string {
   if (isBackup) {

@@ -67,8 +67,8 @@ export const otherRiskTypes = {
     meaning: 'A deletion leaves out a Namespace of the files',
     level: 'other',
     losesData: false,
-    rank: () => 1,
     message: ({ name, reason }) => keptNamespaceText(name, reason),
+    outcome: () => ({ rank: -1 }),
   }),
   'secret-owned': defineRisk<{ name: string; owner: string; keys: Names }>({
     meaning: 'A Secret lacks keys that would be generated, but belongs to an operator or another tool',
@@ -140,6 +140,7 @@ export const otherRiskTypes = {
             'Keep a copy of Secrets {0}: you may need them to access the data again.',
             objectsText(objects),
           ),
+    outcome: () => ({ kind: 'wayOut' }),
   }),
   'stale-environment': defineRisk<Objects & { kind: string; name: string }>({
     meaning: 'Pods keep the old values of a ConfigMap or Secret until they restart',
@@ -176,6 +177,7 @@ export const otherRiskTypes = {
     level: uncheckedLevel,
     losesData: (unknown) => uncheckedLevel(unknown) === 'data',
     message: uncheckedText,
+    outcome: (unknown) => ['data', 'detail'].includes(uncheckedLevel(unknown)) ? {} : { kind: 'unchecked' },
   }),
 };
 

@@ -1,95 +1,128 @@
+// The complete plan: a total, a block for each workload with the worst first, and then how it is done.
+// syntaxes/plan.tmLanguage.json colors the lines by their first symbol.
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../base/visible.ts';
 import type { Permission } from '../../kube/api/types.ts';
-import { changeText, objectLabel } from '../model/changeText.ts';
+import { changeText, type FieldChange, objectLabel } from '../model/changeText.ts';
+import type { ObjectRef } from '../model/refs.ts';
+import type { Workload } from '../model/workloads.ts';
 import type { DescribedEffect, Plan } from '../plan.ts';
+import { effectLines, isRestartMark, readyText } from './effectsText.ts';
+import { extrasText } from './extrasText.ts';
 import { newSetLines } from './metDataText.ts';
-import type { DescribedRisk } from './riskTypes.ts';
+import { compareKinds, labeled, type OutcomeKind } from './outcomeKinds.ts';
+import { findOutcomes, type Outcome, workloadKey, workloadsOf } from './outcomes.ts';
+import { podsReturn } from './planFacts.ts';
 
-/** Kinds that controllers derive from other objects. */
-const DERIVED = ['ControllerRevision', 'EndpointSlice', 'Endpoints', 'Lease', 'CiliumEndpoint', 'ReplicaSet'];
+type Section = readonly [title: string, lines: readonly string[]];
 
-export function isDerived({ kind, cause }: DescribedEffect): boolean {
-  return cause !== undefined && DERIVED.includes(kind);
-}
+const ACTION_SYMBOLS = { delete: '-', recreate: '-/+', update: '~', create: '+' };
+const KIND_SYMBOLS: Partial<Record<OutcomeKind, string>> = { unchecked: '? ', wayOut: '> ' };
 
-export function emptiedNamespaces(effects: readonly DescribedEffect[]): ReadonlySet<string> {
-  const deleted = effects.filter(({ kind, action }) => kind === 'Namespace' && action === 'delete');
-  return new Set(deleted.map(({ name }) => name));
-}
-
-export function hasRisk({ risks }: Pick<Plan, 'risks'>, ...codes: readonly DescribedRisk['code'][]): boolean {
-  return risks.some(({ code }) => codes.includes(code));
-}
-
-export function deletesData(plan: Pick<Plan, 'risks'>): boolean {
-  return hasRisk(plan, 'data-loss');
-}
-
-/** Returns whether data will or may be lost, or become unreadable. Scripts and agents get this verdict. */
-export function mayLoseData({ risks }: Pick<Plan, 'risks'>): boolean {
-  return risks.some(({ losesData }) => losesData);
-}
-
-export function findRefusal({ risks }: Pick<Plan, 'risks'>): DescribedRisk | undefined {
-  return risks.find(({ level }) => level === 'refusal');
-}
-
-/** Says how many pods stay ready, for each set that has fewer for a while. */
-export function availabilityLines({ availability }: Plan): readonly string[] {
-  return availability
-    .filter(({ now, fewest }) => fewest > 0 && fewest < now)
-    .map(({ set, fewest }) =>
-      fewest === 1
-        ? l10n.t('At least 1 pod of {0} stays ready.', set.name)
-        : l10n.t('At least {0} pods of {1} stay ready.', fewest, set.name),
-    );
-}
-
-/** Returns the complete plan as plain text. */
-export function planText(
-  plan: Plan,
-  more: readonly (readonly [title: string, lines: readonly string[]])[] = [],
-): string {
-  const effects = plan.effects.toSorted((a, b) => Number(b.losesData) - Number(a.losesData));
-  const sections = [
-    [l10n.t('Refused'), plan.risks.filter(({ level }) => level === 'refusal').map(({ message }) => message)],
-    [l10n.t('Risks'), plan.risks.filter(({ level }) => level !== 'refusal').map(({ message }) => message)],
-    [l10n.t('Data'), newSetLines(plan.newSets ?? [])],
-    [l10n.t('Availability'), availabilityLines(plan)],
-    [l10n.t('Effects'), effects.flatMap(effectText)],
-    [l10n.t('Kept'), plan.kept.map(objectLabel)],
-    [l10n.t('Steps'), plan.steps.map((step, i) => `${i + 1}. ${step.text}`)],
+/** Returns the complete plan as text, or nothing if it is empty. */
+export function planText(plan: Plan, more: readonly Section[] = []): string {
+  const refusals = plan.risks.filter(({ level }) => level === 'refusal');
+  const extras = extrasText(plan.extras, podsReturn(plan));
+  const sections: readonly Section[] = [
+    [l10n.t('Refused'), refusals.map(({ message }) => `! ${message}`)],
+    ...workloadSections(plan),
+    [l10n.t('Steps'), [...(extras ? [extras] : []), ...plan.steps.map(({ text }, i) => `${i + 1}. ${text}`)]],
     [l10n.t('Permissions'), [...new Set(plan.permissions.map(permissionText))]],
     ...more,
-  ] as const;
-  return sections
+  ];
+  const blocks = sections
     .filter(([, lines]) => lines.length > 0)
-    .map(([title, lines]) => `${[title, ...lines.map((line) => `  ${visible(line)}`)].join('\n')}\n`)
-    .join('\n');
+    .map(([title, lines]) => [`# ${title}`, ...lines.map((line) => `  ${line}`)].map(visible).join('\n'));
+  return [...totalText(plan), ...blocks].map((block) => `${block}\n`).join('\n');
 }
 
-function effectText(effect: DescribedEffect): readonly string[] {
-  const { action, losesData, isDelayed, revision, node, changes = [] } = effect;
+/** Returns the outcomes and the main effects in lines, for a language model. */
+export function summarizePlan(plan: Plan): readonly string[] {
+  const outcomes = findOutcomes(plan);
+  const lines = [extrasText(plan.extras, podsReturn(plan)), ...effectLines(plan, outcomes)];
+  return [...outcomes.map(outcomeText), ...lines].filter(Boolean);
+}
+
+function totalText({ effects }: Plan): readonly string[] {
+  const { create, update, recreate, delete: deleted } = Object.groupBy(effects, ({ action }) => action);
+  const parts = [
+    create && l10n.t('{0} to create', create.length),
+    update && l10n.t('{0} to change', update.length),
+    recreate && l10n.t('{0} to re-create', recreate.length),
+    deleted && l10n.t('{0} to delete', deleted.length),
+  ].filter(Boolean);
+  return parts.length > 0 ? [l10n.t('Plan: {0}.', parts.join(', '))] : [];
+}
+
+/** What belongs to no workload, or to several, has one block. The order follows the worst outcome of each. */
+function workloadSections(plan: Plan): readonly Section[] {
+  const blocks = new Map<string, { readonly title: string; readonly lines: string[] }>();
+  const add = ([workload, other]: readonly Workload[], ...lines: readonly string[]): void => {
+    const own = other ? undefined : workload;
+    const title = own ? objectLabel(own) : l10n.t('Other');
+    blocks.getOrInsert(own ? workloadKey(own) : '', { title, lines: [] }).lines.push(...lines);
+  };
+  const of = (object: ObjectRef): readonly Workload[] => workloadsOf(plan, [object]);
+  const outcomes = Object.groupBy(findOutcomes(plan), ({ kind }) =>
+    compareKinds(kind, 'warning') <= 0 ? 'serious' : 'calm',
+  );
+  for (const outcome of outcomes.serious ?? []) add(outcome.workloads, `! ${outcomeText(outcome)}`);
+
+  // A pod's changes are those of its template, so each is listed once for a workload.
+  const listed = new Set<string>();
+  const effects = plan.effects.toSorted((a, b) => effectRank(a) - effectRank(b));
+  for (const effect of effects) {
+    const isNew = (change: FieldChange): boolean => {
+      const key = JSON.stringify([of(effect).map(workloadKey), change]);
+      const isRepeated = effect.kind === 'Pod' && (listed.has(key) || isRestartMark(change));
+      listed.add(key);
+      return !isRepeated;
+    };
+    const changes = (effect.changes ?? []).filter(isNew).map((change) => `    ~ ${changeText([change])}`);
+    add(of(effect), effectText(effect, of(effect).length > 0), ...changes);
+  }
+  for (const object of plan.kept) add(of(object), l10n.t('= {0} (kept)', labelOf(object, of(object).length > 0)));
+  for (const { set, now, fewest } of plan.drain?.sets ?? plan.availability)
+    if (fewest > 0 && fewest < now) add([set], l10n.t('Ready pods now: {0}. {1}', now, readyText(fewest)));
+  const newSets = newSetLines(plan.newSets ?? []);
+  if (newSets.length > 0) add([], ...newSets);
+  for (const outcome of outcomes.calm ?? [])
+    add(outcome.workloads, `${KIND_SYMBOLS[outcome.kind] ?? ''}${outcomeText(outcome)}`);
+  return [...blocks.values()].map(({ title, lines }) => [title, lines]);
+}
+
+/** The message of `data-loss` has its own first words. */
+function outcomeText({ kind, message, risk }: Outcome): string {
+  return risk?.code === 'data-loss' ? message : labeled(kind, message);
+}
+
+/** Lost data comes first, and a set before its pods. */
+function effectRank({ losesData, kind }: DescribedEffect): number {
+  return losesData ? -1 : Number(kind === 'Pod');
+}
+
+/** The heading of a workload's block has the namespace. */
+function labelOf(object: ObjectRef, isInWorkload: boolean): string {
+  return isInWorkload ? `${object.kind} ${object.name}` : objectLabel(object);
+}
+
+function effectText(effect: DescribedEffect, isInWorkload: boolean): string {
+  const { action, losesData, isDelayed, revision, node } = effect;
   const verbs = {
-    create: l10n.t('Create'),
-    update: l10n.t('Update'),
-    recreate: l10n.t('Re-create'),
-    delete: l10n.t('Delete'),
+    create: l10n.t('create'),
+    update: l10n.t('change'),
+    recreate: l10n.t('re-create'),
+    delete: l10n.t('delete'),
   };
   const notes = [
+    verbs[action],
     losesData && l10n.t('loses data'),
     node !== undefined && l10n.t('on {0}', node),
     revision !== undefined &&
       (revision === 'new' ? l10n.t('new revision') : l10n.t('revision {0}', revision)),
     isDelayed && l10n.t('delayed'),
   ].filter(Boolean);
-  return [
-    `${verbs[action]} ${objectLabel(effect)}${notes.length > 0 ? ` (${notes.join(', ')})` : ''}`,
-    ...changes
-      .filter(({ path }) => effect.kind !== 'Pod' || !path.endsWith('/restartedAt'))
-      .map((change) => `    ${changeText([change])}`),
-  ];
+  return `${ACTION_SYMBOLS[action]} ${labelOf(effect, isInWorkload)} (${notes.join(', ')})`;
 }
 
 export function permissionText({ verb, resource, subresource, namespace }: Permission): string {

@@ -1,8 +1,9 @@
 import type { ObjectRef } from '../model/refs.ts';
+import type { OutcomeKind } from './outcomeKinds.ts';
 
 /**
- * In the order of the dialog. A plan with a `refusal` can't run. A `note` is calm, but always in the dialog.
- * Only Show Plan has a `detail`.
+ * The most serious first. A plan with a `refusal` can't run. A `note` is calm, and only Show Plan has a
+ * `detail`.
  */
 export const riskLevels = ['refusal', 'data', 'availability', 'other', 'note', 'detail'] as const;
 
@@ -15,13 +16,26 @@ export interface RiskType<Values> {
   readonly level: RiskLevel | ((values: Values) => RiskLevel);
   /** True if data will or may be lost, or become unreadable. `plan` then exits with 1. */
   readonly losesData: boolean | ((values: Values) => boolean);
-  /** The risk with the lowest rank gives the title its headline. The default is 0 for data, and else 2. */
-  rank?(values: Values): number;
   /** The consequence, for the title. Enter never confirms a risk that has one, or any risk to data. */
   headline?(values: Values): string | undefined;
+  /** Everything about the risk, for Show Plan, scripts and agents. */
   message(values: Values): string;
-  /** What the dialog says after the headline, if the message would repeat that, an extra or an effect. */
-  brief?(values: Values): string | undefined;
+  outcome?(values: Values): Wording;
+}
+
+/** A risk as the dialog has it. */
+export interface Wording {
+  /** The default follows from the level. */
+  readonly kind?: OutcomeKind | undefined;
+  /** The order within a kind. The default is 0. */
+  readonly rank?: number | undefined;
+  /** What it happens to, if that isn't the risk's workload. */
+  readonly names?: Names | undefined;
+  /** A few words that follow the names in a list, such as `1 of 3 ready`. */
+  readonly aside?: string | undefined;
+  /** What the headline and the way out leave to say. The default is the message. */
+  readonly reason?: string | undefined;
+  readonly wayOut?: string | undefined;
 }
 
 export function defineRisk<Values = object>(type: RiskType<Values>): RiskType<Values> {

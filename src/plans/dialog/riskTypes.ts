@@ -9,7 +9,7 @@ import { drainRiskTypes } from './drainRiskTypes.ts';
 import { managerRiskTypes } from './managerRiskTypes.ts';
 import { metDataRiskTypes } from './metDataRiskTypes.ts';
 import { otherRiskTypes } from './otherRiskTypes.ts';
-import { type Objects, type RiskLevel, riskLevels, type RiskType } from './riskType.ts';
+import { type Objects, type RiskLevel, riskLevels, type RiskType, type Wording } from './riskType.ts';
 import { stepRiskTypes } from './stepRiskTypes.ts';
 import { unfinishedRiskTypes } from './unfinishedRiskTypes.ts';
 
@@ -65,10 +65,9 @@ export type DescribedRisk = Risk &
   Partial<Objects> & {
     readonly level: RiskLevel;
     readonly losesData: boolean;
-    readonly rank: number;
     readonly headline?: string;
     readonly message: string;
-    readonly brief?: string | undefined;
+    readonly outcome?: Wording | undefined;
   };
 
 export function isRefusal(risk: Risk): risk is Refusal {
@@ -92,14 +91,12 @@ export function describeRisks(risks: readonly Risk[]): readonly DescribedRisk[] 
 
 export function describeRisk(risk: Risk): DescribedRisk {
   const values = { ...risk, ...('objects' in risk && risk.objects && { objects: risk.objects.map(refOf) }) };
-  if (isRefusal(values)) return { ...values, losesData: false, rank: 0 };
+  if (isRefusal(values)) return { ...values, losesData: false };
   const type = typeOf(values.code);
-  const level = levelOf(risk);
   const all = { ...risk };
-  const rank = type.rank?.(all) ?? (level === 'data' ? 0 : 2);
-  const [headline, brief] = [type.headline?.(all), type.brief?.(all)];
   const losesData = typeof type.losesData === 'boolean' ? type.losesData : type.losesData(all);
-  const described = { ...values, level, losesData, rank, headline, brief, message: type.message(all) };
+  const texts = { headline: type.headline?.(all), message: type.message(all), outcome: type.outcome?.(all) };
+  const described = { ...values, level: levelOf(risk), losesData, ...texts };
   return { ...described, ...(risk.condition && asConditional(described)) };
 }
 
@@ -109,19 +106,17 @@ function asConditional({
   condition,
   headline,
   message,
-  brief = message,
-}: DescribedRisk): Pick<DescribedRisk, 'level' | 'headline' | 'message' | 'brief'> {
+  outcome: { kind } = {},
+}: DescribedRisk): Pick<DescribedRisk, 'level' | 'headline' | 'message' | 'outcome'> {
   const conditional = (text: string): string =>
     condition === 'change'
       ? l10n.t('If the change goes on: {0}', text)
       : l10n.t('If the rollout goes on: {0}', text);
-  if (level === 'data' && headline !== undefined)
-    return { level, headline: conditional(headline), message: conditional(message), brief };
   const isDetail = condition === 'rollout' && level !== 'data';
   return {
     level: isDetail ? 'detail' : level,
-    headline: undefined,
+    headline: level === 'data' ? headline && conditional(headline) : undefined,
     message: conditional(message),
-    brief: undefined,
+    outcome: kind === 'filesLost' ? { kind: 'warning' } : undefined,
   };
 }

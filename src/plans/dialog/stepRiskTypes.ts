@@ -24,6 +24,8 @@ interface ImmutableChange {
   readonly set: string;
   readonly addsTemplate: boolean;
   readonly changesTemplate: boolean;
+  /** The storage classes that bound claims keep, although their template gets another. */
+  readonly keptClasses?: Names;
 }
 
 interface Hold extends Objects {
@@ -67,11 +69,9 @@ export const stepRiskTypes = {
           change.set,
         ),
         templateText(change),
+        classWayOut(change),
       ),
-    brief: (change) =>
-      change.changesTemplate && !change.addsTemplate
-        ? l10n.t("Claims that are already bound don't change.")
-        : templateText(change),
+    outcome: (change) => ({ reason: templateText(change), wayOut: classWayOut(change) }),
   }),
   'dns-names': defineRisk<{ from: string; to: string | undefined }>({
     meaning: 'A new `serviceName` changes the DNS names of the pods',
@@ -86,13 +86,14 @@ export const stepRiskTypes = {
     meaning: '_Resume_ uses an earlier definition of a StatefulSet',
     level: 'data',
     losesData: false,
-    headline: () => l10n.t('Its definition may be outdated.'),
+    headline: () => l10n.t('The saved definition may be outdated.'),
     message: ({ set, savedAt }) =>
       l10n.t(
         '{0} will be created from the definition saved on {1} UTC, even if someone has changed or deleted it on purpose since then. Show Plan has the definition.',
         set,
         savedAt === undefined ? '?' : new Date(savedAt).toISOString().slice(0, 16).replace('T', ' '),
       ),
+    outcome: () => ({ kind: 'warning' }),
   }),
   'only-copy': defineRisk<{ set: string }>({
     meaning: '_Discard_ drops the only definition of a StatefulSet',
@@ -138,6 +139,7 @@ export const stepRiskTypes = {
         "A pod that isn't ready may be recovering. To replace it anyway, use {0}.",
         remedy === 'unblock' ? l10n.t('Unblock Rollout') : l10n.t('Delete Pod'),
       ),
+    outcome: () => ({ kind: 'wayOut' }),
   }),
   'returns-outdated': defineRisk<Objects>({
     meaning: 'A failing pod stays, because it would return with the old template',
@@ -148,6 +150,7 @@ export const stepRiskTypes = {
         '{0} would return with the old template, because updateStrategy lacks rollingUpdate. Unblock Rollout adds that and replaces the pod.',
         objectsText(objects),
       ),
+    outcome: () => ({ kind: 'wayOut' }),
   }),
   'more-blockers': defineRisk<{ pod: string; objects: readonly ObjectRef[] }>({
     meaning: 'One failing pod is replaced, and others block the rollout next',
@@ -233,12 +236,14 @@ export const stepRiskTypes = {
             from,
           )
         : l10n.t('The new claim {0} has storage class "{1}" instead of "{2}".', claim, to, from),
+    outcome: () => ({ kind: 'warning' }),
   }),
   'empty-volume': defineRisk<EmptyVolume>({
     meaning: 'After _Replace Volume_, a pod needs its data from peers or a backup',
     level: 'data',
     losesData: true,
     message: (risk) => sentences(...risk.claims.map(contentsText), recoveryText(risk)),
+    outcome: (risk) => ({ reason: sentences(...risk.claims.map(contentsText)), wayOut: recoveryText(risk) }),
   }),
   'no-peer': defineRisk<{ pod: string; set: string }>({
     meaning: '_Replace Volume_ finds no other ready pod',
@@ -256,6 +261,7 @@ export const stepRiskTypes = {
     level: 'data',
     losesData: false,
     message: ({ pod }) => l10n.t("{0} is ready, so its volume isn't lost.", pod),
+    outcome: () => ({ kind: 'warning' }),
   }),
   'may-stay': defineRisk<{ pod: string; node: string }>({
     meaning: "_Replace Volume_ can't read the pod's node, and so doesn't force the deletion",
@@ -354,7 +360,13 @@ function unheldText({ unheld }: Hold): string {
   return l10n.t("{0} can't be held without moving a pod back to an older revision.", namesText(unheld));
 }
 
-function templateText({ addsTemplate, changesTemplate }: ImmutableChange): string {
+function classWayOut({ keptClasses = [] }: ImmutableChange): string | undefined {
+  if (keptClasses.length === 0) return undefined;
+  return l10n.t('To move the data, follow the recipe "Change the storage class" in the manual.');
+}
+
+function templateText({ addsTemplate, changesTemplate, keptClasses = [] }: ImmutableChange): string {
+  if (keptClasses.length > 0) return l10n.t('The existing claims stay on storage class {0}.', namesText(keptClasses, 3));
   if (addsTemplate) return l10n.t('No data is copied to the claims of a new template.');
   return changesTemplate ? l10n.t("Bound claims don't change. Only Grow Volumes changes their size.") : '';
 }

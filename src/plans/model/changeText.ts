@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { isRecord } from '../../base/json.ts';
 import { listText } from '../../base/listText.ts';
 import { isCredentialName, maskCredentials } from '../../base/mask.ts';
 import { compareNames, parsePodName } from '../../domain/names.ts';
@@ -7,6 +8,7 @@ import type { ObjectRef } from './refs.ts';
 
 const MAX_CHANGES = 4;
 const MAX_SHORT_CHANGES = 2;
+const MAX_IMPORTANT_CHANGES = 4;
 const MAX_NAMES = 8;
 
 /** The field of a node that cordons it. */
@@ -23,6 +25,7 @@ export interface FieldChange {
 /** Variables, headers and annotations can hold a credential under any name. */
 const FREE_TEXT = /\]\.value$|\.annotations\./;
 const MAX_VALUE_LENGTH = 60;
+const MAX_IMAGE_LENGTH = 200;
 
 /** Omits long values and possible credentials, because plans also go to language models and pipelines. */
 export function describeChanges(changes: readonly Change[], kind: string): readonly FieldChange[] {
@@ -31,7 +34,7 @@ export function describeChanges(changes: readonly Change[], kind: string): reado
     const path = keys.join('').slice(1);
     if (change.type === 'order') return { path, isReordered: true };
     if (change.after === undefined) return { path, to: '' };
-    const [from, to] = [scalarText(change.before), scalarText(change.after)];
+    const [from, to] = [valueText(path, change.before), valueText(path, change.after)];
     const withoutValues = change.before === undefined ? { path, from: '' } : { path };
     if (from === undefined || to === undefined || kind === 'Secret' || FREE_TEXT.test(path))
       return withoutValues;
@@ -54,17 +57,32 @@ function hasCredential(path: string, value: string): boolean {
   return [value, `${path}=${value}`].some((text) => maskCredentials(text) !== text);
 }
 
+/** Like {@link scalarText}, but also formats long image names, and requests and limits as a whole. */
+function valueText(path: string, value: unknown): string | undefined {
+  if (path.endsWith('.image') && typeof value === 'string')
+    return scalarText(value.replace(/(?<=@sha256:\w{8})\w+$/, '…'), MAX_IMAGE_LENGTH);
+  if (!/\.resources(?:\.(?:limits|requests))?$/.test(path) || !isRecord(value)) return scalarText(value);
+  const amounts = Object.entries(value).map(([key, one]) => [key, valueText(`${path}.${key}`, one)]);
+  if (amounts.some(([, text]) => text === undefined)) return undefined;
+  return amounts.map((pair) => pair.join(' ')).join(', ');
+}
+
 /** Formats a short scalar value. Returns undefined for objects, lists and strings of several lines. */
-function scalarText(value: unknown): string | undefined {
+function scalarText(value: unknown, maxLength = MAX_VALUE_LENGTH): string | undefined {
   if (value === undefined || value === null) return '';
   if (value === '') return '""';
   if (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'boolean') return undefined;
   const text = String(value);
-  return text.length > MAX_VALUE_LENGTH || text.includes('\n') ? undefined : text;
+  return text.length > maxLength || text.includes('\n') ? undefined : text;
 }
 
-/** The order in which fields are listed. Policies that can delete data come first. */
-const FIELD_ORDER = [/(?:Policy\.when\w+|ReclaimPolicy)$/, /\.(?:replicas|image|partition|storage)$/, /^/];
+/** The fields that matter most, in the order in which they are listed. Policies can delete data. */
+const IMPORTANT_FIELDS = [
+  /(?:Policy\.when\w+|ReclaimPolicy)$/,
+  /\.(?:replicas|containers\[[^\]]+\]\.image|partition|storage|storageClassName)$/,
+  /\.containers\[[^\]]+\]\.resources\b/,
+];
+const FIELD_ORDER = [...IMPORTANT_FIELDS, /\.image$/, /^/];
 
 const rankOf = ({ path }: FieldChange): number => FIELD_ORDER.findIndex((pattern) => pattern.test(path));
 
@@ -75,46 +93,22 @@ export function changeText(changes: readonly FieldChange[], most = MAX_CHANGES):
 
 /** Like {@link changeText}, but without paths, such as `image db:1 → db:2; variable MODE`. */
 export function shortChangeText(changes: readonly FieldChange[]): string {
-  return fieldsText(shortChanges(changes), MAX_SHORT_CHANGES, fieldName);
+  const all = shortChanges(changes).map(withShortImages);
+  const important = all.filter((change) => rankOf(change) < IMPORTANT_FIELDS.length).length;
+  const most = important > 0 ? Math.min(important, MAX_IMPORTANT_CHANGES) : MAX_SHORT_CHANGES;
+  // Naming one more field takes no more room than counting it.
+  return fieldsText(all, all.length === most + 1 ? all.length : most, fieldName);
 }
 
-/**
- * Describes changes with verbs, such as `removes command and adds args`.
- * @param isShort leaves out paths, like {@link shortChangeText}
- */
-export function changeClause(changes: readonly FieldChange[], isShort = false): string {
-  const [most, nameOf] = isShort ? [MAX_SHORT_CHANGES, fieldName] : [MAX_CHANGES, pathName];
-  const sorted = byRank(isShort ? shortChanges(changes) : changes);
-  const all = sorted.map((change) => verbAndField(change, nameOf(change.path)));
-  const [fields, hidden] = [all.slice(0, most), all.slice(most)];
-  if (hidden[0]) {
-    const { verb } = hidden[0];
-    const isShared = hidden.every((field) => field.verb === verb);
-    fields.push({ verb: isShared ? verb : 'changes', text: moreFieldsText(hidden.length) });
-  }
-  const parts = fields.map(({ verb, text }, at) =>
-    verb === fields[at - 1]?.verb ? text : VERBS[verb](text),
-  );
-  const last = parts.pop() ?? '';
-  return parts.length > 0 ? l10n.t('{0} and {1}', parts.join(', '), last) : last;
-}
-
-const VERBS = {
-  changes: (field: string) => l10n.t('changes {0}', field),
-  sets: (field: string) => l10n.t('sets {0}', field),
-  adds: (field: string) => l10n.t('adds {0}', field),
-  removes: (field: string) => l10n.t('removes {0}', field),
-  reorders: (field: string) => l10n.t('reorders {0}', field),
-};
-
-function verbAndField(change: FieldChange, name: string): { verb: keyof typeof VERBS; text: string } {
-  const { from, to, isReordered } = change;
-  if (isReordered) return { verb: 'reorders', text: name };
-  if (to === '') return { verb: 'removes', text: name };
-  if (from !== '') return { verb: 'changes', text: fieldText(change, name) };
-  return to === undefined
-    ? { verb: 'adds', text: name }
-    : { verb: 'sets', text: l10n.t('{0} to {1}', name, to) };
+/** Leaves out the registry and path that both images have, and digests if the tags differ. */
+function withShortImages(change: FieldChange): FieldChange {
+  const { path, from, to } = change;
+  if (!path.endsWith('.image') || !from || !to) return change;
+  const prefix = from.slice(0, from.lastIndexOf('/') + 1);
+  const start = to.startsWith(prefix) ? prefix.length : 0;
+  const [before, after] = [from.slice(start), to.slice(start)];
+  const [oldTag = '', newTag = ''] = [before, after].map((image) => image.replace(/@.*/, ''));
+  return oldTag === newTag ? { path, from: before, to: after } : { path, from: oldTag, to: newTag };
 }
 
 /**
@@ -128,7 +122,7 @@ function shortChanges(changes: readonly FieldChange[]): readonly FieldChange[] {
   });
   const keyOf = ({ path, ...values }: FieldChange): string =>
     JSON.stringify([path.replace(/\.(?:containers|initContainers)\[[^\]]+\]\./, '.'), values]);
-  return [...new Map(whole.map((one) => [keyOf(one), one])).values()];
+  return [...Map.groupBy(byRank(whole), keyOf).values()].flatMap(([first]) => first ?? []);
 }
 
 function byRank(changes: readonly FieldChange[]): readonly FieldChange[] {
@@ -162,7 +156,9 @@ function fieldName(path: string): string {
   const [, type, resource = ''] = /\.resources\.(limits|requests)(?:\.(.+))?$/s.exec(path) ?? [];
   if (path.startsWith('spec.ephemeralContainers[')) return l10n.t('debug container');
   if (key) return l10n.t('key {0}', key);
+  if (/\.initContainers\[[^\]]+\]\.image$/.test(path)) return l10n.t("an init container's image");
   if (variable) return l10n.t('variable {0}', variable);
+  if (resource === 'storage') return l10n.t('size');
   if (type && !resource) return type === 'limits' ? l10n.t('resource limits') : l10n.t('resource requests');
   if (type) return type === 'limits' ? l10n.t('{0} limit', resource) : l10n.t('{0} request', resource);
   // What follows the container or claim template.

@@ -30,3 +30,9 @@ export function stepObjects<T>(
 ): readonly StepObject[] {
   return steps.filter((step) => step.type === type).map(({ object }) => object);
 }
+
+type KindAndName = Pick<ObjectRef, 'kind' | 'name'>;
+
+export function isAmong(objects: readonly (KindAndName | undefined)[], { kind, name }: KindAndName): boolean {
+  return objects.some((one) => one?.kind === kind && one.name === name);
+}

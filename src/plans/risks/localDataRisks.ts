@@ -158,7 +158,10 @@ export function* emptyDirs(future: Future): Iterable<Risk> {
     const mounts = pods.flatMap((leaving) => dataIn(future.model, 'emptyDir', leaving));
     const volumes = new Set(mounts.map(({ volume }) => volume));
     const hasClaims = pods.some(({ pod }) => pod.claims.length > 0);
-    if (volumes.size > 0) yield { code: 'empty-dir', name, volumes: [...volumes], hasClaims };
+    const isDatabase = pods.some(({ pod, spec }) =>
+      storageOfPod(future.model, pod, spec).some(({ data }) => data?.mount?.storage === 'emptyDir'),
+    );
+    if (volumes.size > 0) yield { code: 'empty-dir', name, volumes: [...volumes], hasClaims, isDatabase };
   }
 }
 

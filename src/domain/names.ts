@@ -51,3 +51,6 @@ export const COPY_PREFIX = `${HELPER_PREFIX}copy-`;
 export function isHelperName(name: string): boolean {
   return name.startsWith(HELPER_PREFIX);
 }
+
+/** The taint that Kubernetes gives a cordoned node. */
+export const CORDON_TAINT = 'node.kubernetes.io/unschedulable';

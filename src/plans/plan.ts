@@ -40,6 +40,13 @@ export interface Drain {
   readonly held: readonly ObjectRef[];
   /** The pods that can't start until the node is uncordoned, including those of an earlier drain. */
   readonly waiting: readonly ObjectRef[];
+  /** Those of `waiting` that a local volume ties to the node. Replace Volume frees them. */
+  readonly pinned: readonly ObjectRef[];
+  /**
+   * The other cordoned nodes that would take pods which wait now. Those that the pods have left come first,
+   * then those that help the most pods.
+   */
+  readonly otherCordons: readonly { readonly node: string; readonly pods: readonly ObjectRef[] }[];
   /** The pods that another node would take if it had room. */
   readonly crowdedOut: readonly ObjectRef[];
   /** The pods elsewhere that are still starting, and that an eviction waits for. */
@@ -47,7 +54,11 @@ export interface Drain {
   /** Why it isn't certain that the drain finishes. */
   readonly doubt: Doubt | undefined;
   /** The StatefulSets with a ready pod on the node. `fewest` is the minimum that the drain keeps. */
-  readonly sets: readonly (Availability & { readonly replicas: number })[];
+  readonly sets: readonly (Availability & {
+    readonly replicas: number;
+    /** The set's pods that aren't ready now. */
+    readonly unready: readonly ObjectRef[];
+  })[];
 }
 
 /** A plan as it leaves the worker: with texts, and without the contents of objects. */

@@ -77,14 +77,22 @@ function reportResult(node: string, confirmed: Plan, current: Plan, unready: rea
     );
     return void notify('warning', text);
   }
-  const all = [...(confirmed.drain?.waiting ?? []), ...current.drain.waiting];
-  const waiting = [...new Map(all.map((pod) => [nameKey(pod), pod])).values()];
+  const ofBothPlans = (field: 'waiting' | 'pinned') => {
+    const all = [confirmed, current].flatMap(({ drain }) => drain?.[field] ?? []);
+    return [...new Map(all.map((pod) => [nameKey(pod), pod])).values()];
+  };
+  const [waiting, pinned] = [ofBothPlans('waiting'), ofBothPlans('pinned')];
   const { crowdedOut = [] } = confirmed.drain ?? {};
   const named = new Set([...waiting, ...crowdedOut].map(nameKey));
   const others = unready.filter((pod) => !named.has(nameKey(pod))).map(({ name, why }) => `${name} (${why})`);
   const text = sentences(
     vscode.l10n.t('Node {0} is drained.', node),
     waiting.length > 0 && vscode.l10n.t('Waiting for Uncordon: {0}.', objectsText(waiting)),
+    pinned.length > 0 &&
+      vscode.l10n.t(
+        'If the node is being replaced and other members have the data, use Replace Volume on {0}.',
+        objectsText(pinned),
+      ),
     crowdedOut.length > 0 && vscode.l10n.t('Waiting for room: {0}.', objectsText(crowdedOut)),
     others.length > 0 && vscode.l10n.t('Not ready yet: {0}.', namesText(others)),
   );

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
+import { compareNames } from '../../domain/names.ts';
 import type { DrainBlocker } from '../../plans/dialog/drainRiskTypes.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import type { Draft } from '../../plans/draft.worker.ts';
@@ -9,6 +10,7 @@ import {
   controllerOf,
   hasCustomGroup,
   isOwnedBy,
+  isPod,
   nameKey,
   type PodItem,
   refOf,
@@ -23,6 +25,7 @@ import { readyPods } from '../../plans/simulation/availability.ts';
 import { blockedPods } from '../../plans/simulation/blockedPods.ts';
 import type { Future } from '../../plans/simulation/future.ts';
 import type { EvictPodStep } from '../../plans/steps/evictPod.worker.ts';
+import { hasLocalVolume } from '../../state/needs/usableNodes.ts';
 
 // Reads from the expected future how a drain ends.
 
@@ -46,7 +49,7 @@ export function summarizeDrain(
   expected: Future,
   steps: readonly EvictPodStep[],
   waitingAlready: readonly PodItem[],
-): Omit<Drain, 'node' | 'isCordoned' | 'doubt'> {
+): Omit<Drain, 'node' | 'isCordoned' | 'doubt' | 'otherCordons'> {
   const { model, rollouts } = expected;
   const held = remainingPods(expected).filter(({ pod }) => !model.changeOf(pod).isDeleted);
   const members = rollouts.flatMap((rollout) =>
@@ -64,13 +67,22 @@ export function summarizeDrain(
   const starting = model.timeline.filter(
     ({ pod, change }, at) => change > 0 && at < lastEviction && !evicted.has(nameKey(pod)),
   );
+  const waiting = [...blocked.filter(({ lacksRoom }) => !lacksRoom), ...waitingAlready].map(refOf);
   return {
     held: held.map(({ pod }) => refOf(pod)),
-    waiting: [...blocked.filter(({ lacksRoom }) => !lacksRoom), ...waitingAlready].map(refOf),
+    waiting,
+    pinned: waiting.filter((pod) => isPinned(model, pod)),
     crowdedOut: blocked.filter(({ lacksRoom }) => lacksRoom).map(refOf),
     starting: starting.map(({ pod }) => refOf(pod)),
     sets: minimumsOf(model, steps),
   };
+}
+
+/** Replace Volume exists only for the pods of StatefulSets. */
+function isPinned(model: Model, { namespace, name }: ObjectRef): boolean {
+  const pod = model.named(types.Pod, namespace, name) as PodItem | undefined;
+  if (!pod || controllerOf(pod)?.kind !== 'StatefulSet') return false;
+  return hasLocalVolume(model.claimsOf(pod).map((claim) => ({ terms: model.volumeTermsOf(claim) })));
 }
 
 function strandedPods(model: Model): readonly (ObjectRef & Obstacle)[] {
@@ -82,12 +94,23 @@ function strandedPods(model: Model): readonly (ObjectRef & Obstacle)[] {
 
 function minimumsOf(model: Model, steps: readonly EvictPodStep[]): Drain['sets'] {
   const ofReadyPods = steps.filter(({ object }) => model.wasServing(object as PodItem));
+  const notServing = [...model.state.items.values()]
+    .filter(isPod)
+    .filter((pod) => !model.wasServing(pod))
+    .sort((a, b) => compareNames(a.name, b.name));
   return [...Map.groupBy(ofReadyPods, ({ set }) => set?.uid)].flatMap(([uid, own]) => {
     const set = model.state.items.get(uid ?? '') as SetItem | undefined;
     if (!set) return [];
     const counts = own.flatMap(({ minimums }) => minimums.find((one) => one.set.uid === uid)?.ready ?? []);
     const { now } = readyPods(model, (pod) => isOwnedBy(pod, set));
-    return { set: refOf(set), now, fewest: Math.min(...counts), replicas: set.raw.spec?.replicas ?? 1 };
+    const unready = notServing.filter((pod) => isOwnedBy(pod, set)).map(refOf);
+    return {
+      set: refOf(set),
+      now,
+      fewest: Math.min(...counts),
+      replicas: set.raw.spec?.replicas ?? 1,
+      unready,
+    };
   });
 }
 
@@ -178,5 +201,6 @@ function findBlocker(model: Model, { step, pod }: RemainingPod): DrainBlocker {
   const mayGetNode = tied.length > 0 && !tied.some(isLocal);
   const mayRelax = awaited.length === 0 && hasOperator ? 'operator' : undefined;
   const unless = mayGetNode ? 'node' : mayRelax;
-  return { type: 'budget', budget: budget.name, awaited, isDeadlock: tied.length > 0, unless };
+  const isUnhealthy = !pod.isReady && !model.hasFailed(pod.node);
+  return { type: 'budget', budget: budget.name, awaited, isDeadlock: tied.length > 0, unless, isUnhealthy };
 }

@@ -7,7 +7,15 @@ import { defineRisk, type Names, type Objects, sentences } from './riskType.ts';
 /** What keeps pods on a node. */
 export type DrainBlocker =
   /** `awaited` are the pods that have to be ready first. With `isDeadlock`, they wait for the node. */
-  | { type: 'budget'; budget: string; awaited: Names; isDeadlock: boolean; unless?: 'operator' | 'node' }
+  | {
+      type: 'budget';
+      budget: string;
+      awaited: Names;
+      isDeadlock: boolean;
+      unless?: 'operator' | 'node';
+      /** The kept pods aren't ready themselves. Delete Pod or `unhealthyPodEvictionPolicy` lets them go. */
+      isUnhealthy?: boolean;
+    }
   /** The budget's controller can't count its pods, for example because it selects those of `jobs`. */
   | { type: 'syncFailed'; budget: string; problem: string; jobs: Names }
   | { type: 'budgets'; budgets: Names }

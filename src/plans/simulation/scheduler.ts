@@ -1,6 +1,6 @@
 import { found, lookUpCause } from '../../state/causes/cause.ts';
 import { findSpreadKeys, takenBy } from '../../state/needs/antiAffinity.ts';
-import { isUsableNode, usableNodes, usableNodesText } from '../../state/needs/usableNodes.ts';
+import { isUsableNode, usableNodes, usableNodesText, withoutCordon } from '../../state/needs/usableNodes.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import type { Obstacle } from '../model/checks.ts';
@@ -66,6 +66,15 @@ export function placeSuccessors(model: Model): void {
 export function nodesFor(model: Model, pod: Candidate): readonly Node[] {
   const { placement, volumes } = needsOf(model, pod);
   return [...candidateNodes(model).filter((node) => isUsableNode(placement, volumes, node))];
+}
+
+/** Returns those of the `cordoned` nodes that would take a pod without their cordon. */
+export function nodesAfterUncordon(model: Model, pod: Candidate, cordoned: readonly Node[]): readonly Node[] {
+  const { placement, volumes } = needsOf(model, pod);
+  const neighbors = new Neighbors(model, pod);
+  return cordoned.filter(
+    (node) => isUsableNode(placement, volumes, withoutCordon(node)) && !neighbors.conflictOn(node),
+  );
 }
 
 function needsOf(model: Model, pod: Candidate) {

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { claimObstacle } from '../needs/claims.ts';
+import { lastDrainedFirst } from '../needs/usableNodes.ts';
 import type { Claim, Pod } from '../objects/objects.ts';
 import type { PodEvidence } from '../objects/podEvidence.ts';
 import { found } from './cause.ts';
@@ -36,8 +37,9 @@ export function pendingReasons(pod: Pod, sources: PodSources, now: number): read
   // Claims are bound a moment before the scheduler tries again.
   if (waitsForClaim && now < pod.meta.created + LIMITS.scheduler) return [];
   if (!podEvidence) return [scheduler];
+  const nodes = lastDrainedFirst(pod.meta.created, sources.nodes);
   const explained =
-    scaleUp(podEvidence, now) ?? schedulingReason(message, podEvidence, sources.nodes, hasUnreadVolume);
+    scaleUp(podEvidence, now) ?? schedulingReason(message, podEvidence, nodes, hasUnreadVolume);
   const reason = withAddedSelector(explained ?? scheduler, pod, podEvidence.addedSelector);
   return [withPortUser(reason, pod, podEvidence.portUser)];
 }

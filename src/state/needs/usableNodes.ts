@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { ZONE } from '../../domain/names.ts';
+import { CORDON_TAINT, ZONE } from '../../domain/names.ts';
 import { found } from '../causes/cause.ts';
 import type { Reason } from '../causes/reason.ts';
 import { reasonText } from '../causes/reasonText.ts';
@@ -15,14 +15,14 @@ type UsableNodes =
   /** `lookUpCause(obstacle)` returns the texts. */
   | { readonly type: 'blocked'; readonly obstacle: Reason };
 
-const CORDON = { key: 'node.kubernetes.io/unschedulable', value: '', effect: 'NoSchedule' };
+const CORDON = { key: CORDON_TAINT, value: '', effect: 'NoSchedule' };
 
 /**
  * Returns the nodes that a pod may use: those that reach its volumes, that it selects, and whose taints it
  * tolerates. If there are none, returns the first of these steps that leaves no node. Ignores resources,
  * ports and the affinity to other workloads. The pod doesn't have to exist.
  * @param placement the result of `placementSpec` for the pod's spec
- * @param nodes all nodes of the cluster; must not be empty
+ * @param nodes all nodes of the cluster; must not be empty. The first of equally blocked nodes is named.
  * @param message the scheduler's message for the evidence, or '' if there is none
  * @param isTaken tells whether the anti-affinity to a sibling excludes a node. It must exclude all to count.
  */
@@ -47,11 +47,11 @@ export function usableNodes(
 
   const evidence = [bound && volumeText(bound), message].filter(Boolean).join(' ');
   const tolerated = selected.filter((node) => exclusions.get(node)?.length === 0);
-  if (tolerated.length === 0) return blockedBy(blockedReason(selected, exclusions, evidence));
+  if (tolerated.length === 0) return blockedBy(blockedReason(selected, exclusions, volumes, evidence));
   if (!tolerated.every(isTaken)) return { type: 'usable', nodes: tolerated, evidence };
   // If a cordoned or failed node would take the pod, the rule is right.
   const closed = selected.filter((node) => !isTaken(node) && exclusions.get(node)?.every(isTemporary));
-  if (closed.length > 0) return blockedBy(blockedReason(closed, exclusions, evidence));
+  if (closed.length > 0) return blockedBy(blockedReason(closed, exclusions, volumes, evidence));
   return blockedBy(
     found('pod-anti-affinity', { nodes: usableNodesText(tolerated.length, tolerated) }, evidence),
   );
@@ -72,6 +72,24 @@ function isTemporary(reason: Reason): boolean {
 /** Returns whether a node is one of the {@link usableNodes}. */
 export function isUsableNode(placement: PlacementSpec, volumes: readonly VolumeFacts[], node: Node): boolean {
   return volumes.every(({ terms }) => canReach(node, terms)) && exclusionsOn(placement, node).length === 0;
+}
+
+export function withoutCordon(node: Node): Node {
+  return { ...node, unschedulable: false, taints: node.taints.filter(({ key }) => key !== CORDON_TAINT) };
+}
+
+/**
+ * Sorts nodes by how likely a pod's predecessor was drained from them. A pod doesn't record that, so the last
+ * node that was cordoned before the pod was `created` (ms since 1970) comes first.
+ */
+export function lastDrainedFirst(created: number, nodes: readonly Node[] = []): readonly Node[] {
+  const timeOf = ({ cordonedAt = 0 }: Node): number => (cordonedAt <= created ? cordonedAt : 0);
+  return nodes.toSorted((a, b) => timeOf(b) - timeOf(a));
+}
+
+/** Returns whether one of the volumes is on a node's own disk. */
+export function hasLocalVolume(volumes: readonly Pick<VolumeFacts, 'terms'>[]): boolean {
+  return volumes.some(({ terms }) => guessLocation(terms).type === 'node');
 }
 
 function blockedBy(obstacle: Reason): UsableNodes {
@@ -141,6 +159,7 @@ function unmetLabel(exclusions: readonly (readonly Reason[])[]): string {
 function blockedReason(
   nodes: readonly Node[],
   exclusions: ReadonlyMap<Node, readonly Reason[]>,
+  volumes: readonly VolumeFacts[],
   evidence: string,
 ): Reason {
   const taintsOf = (node: Node) => (exclusions.get(node) ?? []).filter((reason) => reason.type === 'taint');
@@ -156,7 +175,13 @@ function blockedReason(
   const all = `${l10n.t('Node {0}: {1}.', name, taints.map(reasonText).join(', '))} ${evidence}`;
   if (!lasting && (!isNodeReady(node) || isOutage(taints)))
     return found('node-not-ready', { node: name }, all, object);
-  if (!lasting && node.unschedulable) return found('node-cordoned', { node: name }, all, object);
+  if (!lasting && node.unschedulable)
+    return found(
+      'node-cordoned',
+      { node: name, ...(hasLocalVolume(volumes) && { local: 'true' }) },
+      all,
+      object,
+    );
   const { key = '', value = '' } = lasting ?? taints[0] ?? {};
   const label = [key.slice(key.indexOf('/') + 1), value].filter(Boolean).join('=');
   return found('taint', { taint: label }, all, object);

@@ -233,6 +233,8 @@ export interface Node extends NodeVersions {
   readonly kind: 'Node';
   readonly meta: Meta;
   readonly unschedulable: boolean;
+  /** When the node got the taint of its cordon, in ms since 1970. */
+  readonly cordonedAt?: number;
   readonly taints: readonly Taint[];
   /** `Ready`, and `NetworkUnavailable` while it is true. */
   readonly conditions: readonly Condition[];

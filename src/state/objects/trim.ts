@@ -16,6 +16,7 @@ import type {
   V1StatefulSet,
 } from '@kubernetes/client-node';
 import { maskCredentials } from '../../base/mask.ts';
+import { CORDON_TAINT } from '../../domain/names.ts';
 import { ROLE_LABELS } from '../../domain/podLabels.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { hasLogin } from '../../systems/connectionStrings.ts';
@@ -482,12 +483,14 @@ export function trimNode(raw: unknown): Node {
   const node = raw as Json<V1Node>;
   const allocatable = trimAmounts(node.status?.allocatable);
   const { kernelVersion, kubeletVersion } = node.status?.nodeInfo ?? {};
+  const { timeAdded } = node.spec?.taints?.find(({ key }) => key === CORDON_TAINT) ?? {};
   return {
     kind: 'Node',
     meta: trimMeta(node.metadata),
     ...(kernelVersion && { kernel: intern(kernelVersion) }),
     ...(kubeletVersion && { kubelet: intern(kubeletVersion) }),
     unschedulable: node.spec?.unschedulable ?? false,
+    ...(timeAdded && { cordonedAt: new Date(timeAdded).getTime() }),
     taints: (node.spec?.taints ?? []).map((taint) => ({
       key: intern(taint.key ?? ''),
       value: intern(taint.value ?? ''),

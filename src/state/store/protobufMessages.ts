@@ -140,7 +140,11 @@ export const NODE: Message = {
     'spec',
     {
       4: ['unschedulable', 'boolean'],
-      5: ['taints', { 1: ['key', 'string'], 2: ['value', 'string'], 3: ['effect', 'string'] }, 'repeated'],
+      5: [
+        'taints',
+        { 1: ['key', 'string'], 2: ['value', 'string'], 3: ['effect', 'string'], 4: ['timeAdded', 'time'] },
+        'repeated',
+      ],
     },
   ],
   3: [

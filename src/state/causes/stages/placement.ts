@@ -60,9 +60,14 @@ export const placement = {
           )
         : l10n.t("Label a node, or change the selector's source, such as the namespace or a RuntimeClass."),
   }),
-  'node-cordoned': defineCause<{ node: string }>({
+  'node-cordoned': defineCause<{ node: string; local?: string }>({
     summary: ({ node }) => l10n.t('Node {0} is cordoned', node),
-    remedy: () => l10n.t('Uncordon the node when its maintenance is over.'),
+    remedy: ({ local }) =>
+      local
+        ? l10n.t(
+            "Uncordon the node when its maintenance is over. If the node is being replaced and other members have the volume's data, use Replace Volume.",
+          )
+        : l10n.t('Uncordon the node when its maintenance is over.'),
     command: 'uncordon',
     ofNodes: (count) => l10n.t('{0} nodes are cordoned', count),
   }),

@@ -150,15 +150,18 @@ async function loadCommandDeps(
   const { PodLogs } = await import('./features/logs/podLogs.ui.ts');
   const { Pages } = await import('./features/page/pages.ui.ts');
   const { DiffDocuments } = await import('./operations/apply/diffDocuments.ui.ts');
+  const { PlanTabs } = await import('./operations/planTabs.ui.ts');
   const { offerResume } = await import('./operations/volumes/resume.ui.ts');
   const differences = register(new DiffDocuments());
+  const planTabs = register(new PlanTabs());
   register(worker.on(savedSetChanged, (change) => savedSets.update(change)));
-  offerResume({ worker, settings, differences, savedSets, log });
+  offerResume({ worker, settings, differences, planTabs, savedSets, log });
   return {
     ...services,
     commands,
     views,
     differences,
+    planTabs,
     liveEdits,
     files,
     yaml: new LiveDocuments(yamlScheme),

@@ -20,7 +20,10 @@ export const schemePrefix = 'kubesets-';
 /** The URI scheme for documents in a diff view. These documents are read-only and aren't linted. */
 export const diffScheme = 'kubesets-diff';
 
-/** The language of plans. Its only purpose is its editor settings, which wrap long lines. */
+/** The URI scheme for the tabs of *Show Plan*. */
+export const planScheme = 'kubesets-plan';
+
+/** The language of plans. It colors lines by their first symbol, and wraps long ones. */
 export const planLanguage = 'kubesets-plan';
 
 /** The URI scheme for live objects. These documents are read-only and aren't linted. */

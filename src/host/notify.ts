@@ -36,15 +36,23 @@ export interface Dialog {
   readonly isRoutine?: boolean;
 }
 
+const openDialogs = new Set<string>();
+
 /** Shows a modal dialog. Resolves with the chosen action, or undefined for *Cancel*. */
-export function showDialog({ message, detail, actions, isRoutine }: Dialog): Thenable<string | undefined> {
+export async function showDialog(dialog: Dialog): Promise<string | undefined> {
+  const key = JSON.stringify(dialog);
+  // A double click starts a command twice, and VS Code would show the second dialog after the first one.
+  if (openDialogs.has(key)) return undefined;
+  const { message, detail, actions, isRoutine } = dialog;
   const paragraphs = detail.map((part) => (typeof part === 'string' ? [part] : part));
+  const text = paragraphs.map((lines) => lines.map(visibleLine).join('\n')).join('\n\n');
   const show = isRoutine ? vscode.window.showInformationMessage : vscode.window.showWarningMessage;
-  return show(
-    visibleLine(message),
-    { modal: true, detail: paragraphs.map((lines) => lines.map(visibleLine).join('\n')).join('\n\n') },
-    ...actions,
-  );
+  openDialogs.add(key);
+  try {
+    return await show(visibleLine(message), { modal: true, detail: text }, ...actions);
+  } finally {
+    openDialogs.delete(key);
+  }
 }
 
 export function showStatus(message: string): void {

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
+import { type Disposable, toDisposable } from '../base/disposable.ts';
 import { cancelled, UserError } from '../base/errors.ts';
 import { visible } from '../base/visible.ts';
-import { diffScheme } from '../host/contributions.ts';
 import { notify, showDialog, withProgress, withStatus } from '../host/notify.ts';
 import { askText, type Choice, pick } from '../host/quickInput.ts';
 import type { Settings } from '../host/settings.ts';
@@ -29,13 +29,15 @@ import type { Failure, Plan, Progress, RunResult, StepResults } from '../plans/p
 import { type ClusterRef, clusterRef } from '../state/objects/refs.ts';
 import type { DiffDocuments } from './apply/diffDocuments.ui.ts';
 import { kubectlText } from './kubectl/kubectl.ui.ts';
-import type { Operation } from './operation.ts';
+import { type Operation, subjectNames } from './operation.ts';
+import type { PlanTabs } from './planTabs.ui.ts';
 import { type PlannedCluster, planProgress, planRequests } from './protocol.ts';
 
 export interface ConfirmDeps {
   readonly worker: WorkerClient;
   readonly settings: Settings;
   readonly differences: DiffDocuments;
+  readonly planTabs: PlanTabs;
 }
 
 /** What a command adds to the dialog. Everything about consequences comes from the plan. */
@@ -62,7 +64,7 @@ export interface Question {
   showDiff?(): Promise<unknown>;
   /** Called with each plan before it is shown. Can return a question to ask instead. */
   onPlan?(plan: Plan): Question | undefined | Promise<Question | undefined>;
-  /** Called after *Show Plan*, and after the confirmation. Throws to prevent the run. */
+  /** Called after the confirmation. Throws to prevent the run. */
   beforeRun?(): void;
   progressTitle?(context: string): string;
   onProgress?(progress: Progress): void;
@@ -98,6 +100,9 @@ interface Proposal {
 
 let runCount = 0;
 
+/** The questions that are being planned, or whose dialog is open. */
+const upcomingDialogs = new Set<string>();
+
 /**
  * Plans an operation, shows the plan, and runs it once it is confirmed. Asks again only if it has new
  * terms by then: another write, more data at risk, or a new danger such as a lost quorum.
@@ -105,6 +110,28 @@ let runCount = 0;
  * @throws UserError if the plan is refused or a step fails, or `cancelled`
  */
 export async function confirmPlan(deps: ConfirmDeps, firstQuestion: Question): Promise<Plan> {
+  const reservation = reserveDialog(firstQuestion);
+  return confirmAndRun(deps, firstQuestion, reservation).finally(() => reservation.dispose());
+}
+
+/**
+ * Rejects the same question until the result is disposed. A double click starts a command twice, and the
+ * second plan can arrive after the first dialog has closed.
+ * @throws UserError (`cancelled`)
+ */
+function reserveDialog({ target, operation }: Question): Disposable {
+  // The name of a job is random.
+  const key = JSON.stringify([target.context, { ...operation, job: undefined }]);
+  if (upcomingDialogs.has(key)) throw cancelled();
+  upcomingDialogs.add(key);
+  return toDisposable(() => upcomingDialogs.delete(key));
+}
+
+async function confirmAndRun(
+  deps: ConfirmDeps,
+  firstQuestion: Question,
+  reservation: Disposable,
+): Promise<Plan> {
   let proposal = await propose(deps, firstQuestion);
   const decision = proposal.question.decision?.(proposal.plan);
   proposal = await askForDecision(deps, proposal, decision);
@@ -116,7 +143,7 @@ export async function confirmPlan(deps: ConfirmDeps, firstQuestion: Question): P
     const isPreview = question.action === undefined;
     if (plan.steps.length === 0 && !isPreview) return plan;
 
-    await askForConfirmation(deps, proposal);
+    await askForConfirmation(deps, proposal, reservation);
     confirmedTerms = [...new Set([...confirmedTerms, ...plan.terms])];
     const result = await requestRun(deps, proposal, confirmedTerms);
     if ('changed' in result) {
@@ -273,8 +300,12 @@ function refuse({ code, message, objects: [set] = [] }: DescribedRisk, cluster: 
   throw cancelled();
 }
 
-/** Shows the dialog until the user has confirmed the plan. @throws UserError (`cancelled`) */
-async function askForConfirmation(deps: ConfirmDeps, proposal: Proposal): Promise<void> {
+/** Lets the user confirm the plan in the dialog or in its tab. @throws UserError (`cancelled`) */
+async function askForConfirmation(
+  deps: ConfirmDeps,
+  proposal: Proposal,
+  reservation: Disposable,
+): Promise<void> {
   const { question, plan, cluster, news } = proposal;
   const message = dialogTitle(questionText(proposal), plan);
   const lines = dialogText(plan, { news, note: detailText(proposal), known: question.known?.(plan) });
@@ -284,15 +315,11 @@ async function askForConfirmation(deps: ConfirmDeps, proposal: Proposal): Promis
   const actions = isDangerous(plan)
     ? [showPlan, ...actionLabels(proposal)]
     : [...actionLabels(proposal), showPlan];
-  for (;;) {
-    const answer = await showDialog({ message, detail, actions, isRoutine: isRoutine(plan) });
-    if (answer === undefined) throw cancelled();
-    if (answer !== showPlan) break;
-    await openPlan(deps, proposal);
-    // A dialog would cover the editor and prevent scrolling.
-    if (!(await wantsBack(message))) throw cancelled();
-    question.beforeRun?.();
-  }
+  const answer = await showDialog({ message, detail, actions, isRoutine: isRoutine(plan) });
+  // A tab can stay open for long, and must not block its command.
+  reservation.dispose();
+  const isConfirmed = answer === showPlan ? await askInTab(deps, proposal) : answer !== undefined;
+  if (!isConfirmed) throw cancelled();
   if (cluster.isProtected) await confirmByName(message, nameToType(proposal), cluster);
   question.beforeRun?.();
 }
@@ -301,26 +328,6 @@ function nameToType({ question, cluster }: Proposal): string {
   if (question.name !== undefined) return question.name;
   if ('set' in question.operation) return question.operation.set.name;
   return cluster.context;
-}
-
-function isPlanTab(tab: vscode.Tab): boolean {
-  const input = tab.input as { uri?: vscode.Uri; modified?: vscode.Uri } | undefined;
-  const uri = input?.uri ?? input?.modified;
-  return uri?.scheme === diffScheme;
-}
-
-/** The notification hides after a few seconds, so closing the editor also returns to the dialog. */
-async function wantsBack(message: string): Promise<boolean> {
-  const tabClosure = Promise.withResolvers<true>();
-  const subscription = vscode.window.tabGroups.onDidChangeTabs(({ closed }) => {
-    if (closed.some(isPlanTab)) tabClosure.resolve(true);
-  });
-  try {
-    const answer = notify('information', message, vscode.l10n.t('Back to Dialog'));
-    return Boolean(await Promise.race([answer, tabClosure.promise]));
-  } finally {
-    subscription.dispose();
-  }
 }
 
 function actionLabels({ question, plan }: Proposal): readonly string[] {
@@ -338,7 +345,18 @@ function locationText({ plan, cluster: { context, server } }: Proposal): string 
     : vscode.l10n.t('Context {0} ({1}), namespace {2}', context, server, namespace);
 }
 
-async function openPlan({ differences, settings }: ConfirmDeps, proposal: Proposal): Promise<void> {
+/** Returns a title such as `Plan: Drain worker-2`. */
+function tabTitle({ question: { action, operation }, plan }: Proposal): string {
+  const [first = '', ...others] = subjectNames(operation);
+  const subject = others.length === 0 ? first : vscode.l10n.t('{0} and {1} more', first, others.length);
+  const verb = typeof action === 'function' ? action(plan) : action;
+  return verb === undefined
+    ? vscode.l10n.t('Plan: {0}', subject)
+    : vscode.l10n.t('Plan: {0} {1}', verb, subject);
+}
+
+/** Opens the whole plan, and returns whether the user confirms it there. */
+async function askInTab({ planTabs, settings }: ConfirmDeps, proposal: Proposal): Promise<boolean> {
   const { question, plan } = proposal;
   const definition = savedDefinitionLines(question.operation);
   const text = planText(plan, [
@@ -346,13 +364,16 @@ async function openPlan({ differences, settings }: ConfirmDeps, proposal: Propos
     [vscode.l10n.t('Saved definition'), definition],
   ]);
   const title = dialogTitle(questionText(proposal), plan);
-  const hint = vscode.l10n.t('Nothing has changed yet. Close this editor to return to the dialog.');
+  const hint = vscode.l10n.t('Nothing has changed yet.');
   const header = [title, locationText(proposal), detailText(proposal) ?? [], hint]
     .flat()
     .map(visible)
     .join('\n');
   await question.showDiff?.();
-  await differences.showText(vscode.l10n.t('Plan'), `${header}\n\n${text}`, {
+  return planTabs.ask({
+    title: tabTitle(proposal),
+    text: `${header}\n\n${text}`,
+    action: actionLabels(proposal)[0],
     isBeside: question.showDiff !== undefined,
   });
 }

@@ -1,6 +1,7 @@
 import type { ManifestObject, RawObject } from '../kube/api/types.ts';
 import type { Named, NamedSet } from '../plans/model/refs.ts';
 import type { SavedSet } from '../plans/model/savedSet.ts';
+import { isSetKind } from '../state/objects/refs.ts';
 import type { EditedRef } from './edit/protocol.ts';
 
 export interface Scaling {
@@ -90,3 +91,18 @@ export type Operation = (
 };
 
 export type OperationOf<T extends Operation['type']> = Operation & { readonly type: T };
+
+/** Returns the names of the objects that an operation is about. Those of a manifest start with its sets. */
+export function subjectNames(operation: Operation): readonly string[] {
+  const namesOf = (objects: readonly { readonly name: string }[]) => objects.map(({ name }) => name);
+  if ('set' in operation) return [operation.set.name];
+  if ('sets' in operation) return namesOf(operation.sets);
+  if ('scalings' in operation) return operation.scalings.map(({ set }) => set.name);
+  if ('saved' in operation) return [operation.saved.set.name];
+  if ('pod' in operation) return [operation.pod.name];
+  if ('pods' in operation) return namesOf(operation.pods);
+  if ('claim' in operation) return [operation.claim.name];
+  if ('node' in operation) return [operation.node];
+  if ('nodes' in operation) return namesOf(operation.nodes);
+  return namesOf(operation.objects.toSorted((a, b) => Number(isSetKind(b.kind)) - Number(isSetKind(a.kind))));
+}

@@ -71,15 +71,38 @@ journey(
     );
 
     const file = (hasText: string) => page.locator('.explorer-folders-view .monaco-list-row', { hasText });
-    await select(file('one.yaml'), file('two.yaml'));
-    await file('two.yaml').click({ button: 'right' });
-    await window.clickMenuItem('Apply Manifest');
-    await window.dialog('Show Plan');
-    await page.locator('.editor-group-container.active .tab.active', { hasText: 'Plan' }).waitFor();
+    const configMaps = async () =>
+      (await cluster.kubectl(['get', 'configmaps', '-n', namespace, '-o', 'name'])).stdout;
+    const planTab = page.locator('.tab.active', { hasText: 'Plan: Apply one and 1 more' });
+    const confirmButton = page.locator('.editor-actions').getByRole('button', { name: 'Confirm Plan' });
+    const showPlan = async (): Promise<void> => {
+      await select(file('one.yaml'), file('two.yaml'));
+      await file('two.yaml').click({ button: 'right' });
+      await window.clickMenuItem('Apply Manifest');
+      await window.dialog('Show Plan');
+      await planTab.waitFor();
+      await confirmButton.waitFor();
+      await untilPasses(async () => assert.match((await window.lenses()).join(), /^\s*Apply,Cancel$/));
+    };
+    await showPlan();
     assert.equal(await page.locator('.editor-group-container').count(), 2, 'the diff and the plan');
     await window.milestone('plan-and-diff');
     await window.command('workbench.action.closeActiveEditor');
-    assert.match((await window.dialog('Cancel')).message, /^Apply 2 objects to/);
+    await planTab.waitFor({ state: 'detached' });
+
+    // A closed plan can't be confirmed anymore.
+    await window.command('workbench.action.reopenClosedEditor');
+    await window.command('kubesets.confirmPlan');
+    await window.idle();
+    assert.deepEqual([await confirmButton.count(), await window.lenses()], [0, []]);
+    assert.equal(await page.locator('.monaco-dialog-box').count(), 0);
+    assert.doesNotMatch(await configMaps(), /one|two/);
+    await window.closeEditors();
+
+    await showPlan();
+    await page.locator('.codelens-decoration a', { hasText: 'Apply' }).click();
+    await planTab.waitFor({ state: 'detached' });
+    await untilPasses(async () => assert.match(await configMaps(), /one\n.*two/));
     await window.closeEditors();
     await window.command('notifications.clearAll');
 

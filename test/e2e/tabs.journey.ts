@@ -213,6 +213,11 @@ const tabs: Readonly<Record<string, Tab>> = {
     },
     target: NOT_A_FILE,
   },
+  'a plan': {
+    schemes: [contributions.planScheme],
+    open: (window) => openUri(window, `${contributions.planScheme}:/Plan?closed`),
+    target: 'open',
+  },
   'Show YAML': {
     schemes: [contributions.yamlScheme],
     open: ofLive('Show YAML', contributions.yamlScheme),

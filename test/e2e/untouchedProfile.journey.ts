@@ -76,8 +76,7 @@ journey(
       assert.ok((await charactersInSight(window)).includes(risk.replace(/\s/g, '')), `Cut off: ${risk}`);
     });
     await window.milestone('plan');
-    await window.command('workbench.action.closeActiveEditor');
-    await window.dialog('Cancel');
+    await window.palette('Cancel Plan');
 
     await window.menu('mongodb-0', 'Show Pod Logs');
     await untilPasses(async () => assert.match((await window.tabs()).join(), /mongodb-0/));

@@ -352,3 +352,11 @@ export class LanguageModelToolResult {
     this.content = content;
   }
 }
+
+export class CodeLens {
+  readonly command: object | undefined;
+
+  constructor(_range: Range, command?: object) {
+    this.command = command;
+  }
+}

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../base/disposable.ts';
 import { withoutLinks } from '../../base/visible.ts';
-import { diffScheme, planLanguage } from '../../host/contributions.ts';
+import { diffScheme } from '../../host/contributions.ts';
 import { documentUri } from '../../host/documentUri.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { urisInFront } from '../../targets/tabs.ui.ts';
@@ -56,7 +56,8 @@ export class DiffDocuments extends DisposableStore {
         return uri;
       });
     });
-    this.#keep(run);
+    this.#runs.push(run);
+    if (this.#runs.length > MAX_COMPARISONS) this.#runs.shift();
     const [first] = pairs;
     if (first && pairs.length === 1) {
       await vscode.commands.executeCommand('vscode.diff', ...first, withoutLinks(title));
@@ -64,21 +65,6 @@ export class DiffDocuments extends DisposableStore {
     }
     const resources = pairs.map((sides) => [sides[1], ...sides]);
     await vscode.commands.executeCommand('vscode.changes', withoutLinks(title), resources);
-  }
-
-  /** Opens a read-only text whose lines wrap, in the active editor group or beside it. */
-  async showText(name: string, text: string, { isBeside }: { isBeside: boolean }): Promise<void> {
-    const uri = documentUri(diffScheme, `/${name}`, String(++this.#count));
-    this.#keep(new Map([[uri.toString(), text]]));
-    const viewColumn = isBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
-    const plainText = await vscode.workspace.openTextDocument(uri);
-    const document = await vscode.languages.setTextDocumentLanguage(plainText, planLanguage);
-    await vscode.window.showTextDocument(document, { preview: false, viewColumn });
-  }
-
-  #keep(run: ReadonlyMap<string, string>): void {
-    this.#runs.push(run);
-    if (this.#runs.length > MAX_COMPARISONS) this.#runs.shift();
   }
 }
 

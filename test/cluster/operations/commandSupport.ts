@@ -1,5 +1,6 @@
 import { busybox } from '../../../dev/cluster/realNode/images/busybox/image.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
+import { fakePlanTabs } from '../../support/fakePlanTabs.ts';
 import type { TestWorker } from '../../support/worker.ts';
 import { UserError } from '../../../src/base/errors.ts';
 import type { applyManifest } from '../../../src/operations/apply/applyManifest.ui.ts';
@@ -69,10 +70,8 @@ export function commandDeps(
   const deps = {
     worker: { request, on: client.on.bind(client) },
     settings: { cluster: { kubeconfig: settings.kubeconfig, debugImage: busybox.name } },
-    differences: {
-      show: () => Promise.resolve(),
-      showText: (_name: string, text: string) => Promise.resolve(void (planText = text)),
-    },
+    differences: { show: () => Promise.resolve() },
+    planTabs: fakePlanTabs((text) => (planText = text)),
     choices: { chartsWith: () => [], setBackupPlace: () => Promise.resolve() },
     forwards: worker.forwards,
     overlays: { choose: () => Promise.resolve([]) },

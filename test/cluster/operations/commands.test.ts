@@ -60,9 +60,9 @@ test('Restart replaces the pods, and Roll Back shows its diff before it reverts 
   await here.ready('rolled');
 
   const diff = t.mock.method(deps.differences, 'show');
-  const answers = ['Revision 1', 'Show Plan', 'Back to Dialog', 'Roll Back'];
-  const [, again] = await answering(answers, () => rollBack(deps, row));
-  assert.match(again?.text ?? '', /^Roll back StatefulSet rolled to revision 1 in /);
+  const answers = ['Revision 1', 'Show Plan', 'Roll Back'];
+  const [dialog] = await answering(answers, () => rollBack(deps, row));
+  assert.match(dialog.text, /^Roll back StatefulSet rolled to revision 1 in /);
   assert.equal(diff.mock.calls[0]?.arguments[0], 'rolled: revision 2 ↔ revision 1');
   assert.equal((await here.set('rolled')).spec?.template?.metadata?.annotations, undefined);
 });

@@ -236,7 +236,7 @@ test('Resume keeps what others have changed since the interruption', async () =>
 test('Resume shows an old definition, and what it does to the pods and claims of a missing set', async () => {
   const saved = await outdatedDefinition('stale');
   await orphan('stale');
-  const answers = ['Resume…', "Don't Retain Volumes", 'Show Plan', 'Back to Dialog', 'Delete Data'];
+  const answers = ['Resume…', "Don't Retain Volumes", 'Show Plan', 'Delete Data'];
   const [dialog] = await answering(answers, () => finish(saved));
   assertWarnsOfLoss(dialog, /2 volume claims will be deleted: data-stale-1, data-stale-2/);
   assert.match(dialog.text, /gets whenScaled: Delete/);
@@ -302,7 +302,7 @@ test('counts all claims in the dialog, and lists them in the plan', async () => 
   await eventually('the claims are bound', async () =>
     (await left()).every(({ status }) => status.phase === 'Bound'),
   );
-  const answers = ['Delete with Data', 'Show Plan', 'Back to Dialog', 'Delete with Data'];
+  const answers = ['Delete with Data', 'Show Plan', 'Delete with Data'];
   const [dialog] = await answering(answers, () => deleteRows(deps, setRow(set)));
   assertWarnsOfLoss(dialog, /31 volume claims will be deleted: .* and 23 more/);
   for (const claim of claims) assert.ok(shownPlan().includes(`${claim} (loses data)`), claim);
@@ -415,7 +415,7 @@ test("neither a diff nor a plan shows the values that a tool has copied into a S
   const objects = [written(secret('hunter3'))];
   const { comparisons } = await diffAll(client, objects, { defaultNamespace: namespace });
   assert.match(comparisons[0]?.live ?? '', /kapp.k14s.io\/original/);
-  await answering(['Show Plan', 'Back to Dialog'], () => applyManifest(deps, file(secret('hunter3'))));
+  await answering(['Show Plan'], () => applyManifest(deps, file(secret('hunter3'))));
   assert.doesNotMatch(JSON.stringify([comparisons, fake.shown, shownPlan()]), /hunter|aHVudGVy/);
 });
 

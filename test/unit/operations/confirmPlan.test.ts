@@ -172,12 +172,42 @@ test("opens the plan even if the user's shell can't run its commands", async (t)
   assert.match(opened.join(), /100% can't be quoted for cmd\.exe/);
 });
 
-test('opens the complete plan, and returns to the dialog only on request', async () => {
-  const { result, opened, runs } = confirm(['Show Plan', 'Back to Dialog', 'Show Plan'], {
-    plan: () => losing,
-  });
+test('the tab of the plan confirms like the dialog, and closing it cancels', async () => {
+  for (const [answers, isProtected, count] of [
+    [['Delete Data'], false, 1],
+    [[], false, 0],
+    [['Delete Data', 'db-0'], true, 1],
+    [['Delete Data', 'db-1'], true, 0],
+  ] as const) {
+    const { result, runs } = confirm(['Show Plan', ...answers], { plan: () => losing, isProtected });
+    await Promise.allSettled([result]);
+    assert.deepEqual([runs.length, fake.texts('dialog').length, fake.texts('information')], [count, 1, []]);
+    assert.deepEqual(fake.texts('tab'), ['Plan: Delete db-0']);
+  }
+});
+
+test('asks the same question once at a time, unless its plan is open in a tab', async () => {
+  const { deps, services, planned } = fakePlanner();
+  const [opened, answered] = [Promise.withResolvers<void>(), Promise.withResolvers<boolean>()];
+  services.planTabs.ask = () => {
+    opened.resolve();
+    return answered.promise;
+  };
+  fake.reset('Show Plan');
+  const first = confirmPlan(deps, question);
+  await assert.rejects(confirmPlan(deps, question), canceled);
+  await opened.promise;
+  assert.deepEqual([planned.length, fake.texts('dialog').length], [1, 1]);
+
+  await assert.rejects(confirmPlan(deps, question), canceled);
+  assert.equal(fake.texts('dialog').length, 2);
+  answered.resolve(true);
+  await first;
+});
+
+test('opens the complete plan', async () => {
+  const { result, opened } = confirm(['Show Plan'], { plan: () => losing });
   await assert.rejects(result, canceled);
-  assert.deepEqual([opened.length, fake.texts('dialog').length, runs], [2, 2, []]);
   assert.match(opened[0] ?? '', /^Delete pod db-0 in [^]*\nRisks\n {2}Data loss\.\n/);
 });
 

@@ -1,3 +1,4 @@
+import { fakePlanTabs } from '../../support/fakePlanTabs.ts';
 import type { Settings } from '../../../src/host/settings.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import type { StepObject } from '../../../src/plans/model/refs.ts';
@@ -98,7 +99,7 @@ export function fakePlanner({
     worker: { request, on: () => ({ dispose: () => undefined }) },
     forwards: { portsStoppedBy: () => forwardedPorts },
     settings: { cluster: { kubeconfig: [] } } as unknown as Settings,
-    differences: { showText: (_title: string, text: string) => Promise.resolve(void opened.push(text)) },
+    planTabs: fakePlanTabs((text) => opened.push(text)),
   };
   return { methods, planned, targets, runs, opened, services, deps: services as never };
 }

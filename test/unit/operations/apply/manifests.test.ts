@@ -8,6 +8,7 @@ import { Emitter } from '../../../../src/base/emitter.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { renderRequests } from '../../../../src/render/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
+import { fakePlanTabs } from '../../../support/fakePlanTabs.ts';
 import { fakePlanner, planWith } from '../support.ts';
 import type { Plan } from '../../../../src/plans/plan.ts';
 
@@ -270,8 +271,11 @@ test('saves the edited files of an overlay only after asking, and notices later 
   await applyManifest(all, new Uri('/prod'));
   assert.deepEqual([base.isDirty, unrelated.isDirty, runs.length], [false, true, 1]);
 
-  services.differences.showText = () => Promise.resolve(void (base.isDirty = true));
-  fake.reset('Show Plan', 'Back to Dialog', 'Apply');
+  Object.assign(
+    services.planTabs,
+    fakePlanTabs(() => (base.isDirty = true)),
+  );
+  fake.reset('Show Plan', 'Apply');
   await assert.rejects(applyManifest(all, new Uri('/prod')), { code: 'conflict' });
   assert.equal(runs.length, 1);
 });
@@ -288,11 +292,14 @@ test('asks before a kustomization downloads remote resources', async () => {
   assert.deepEqual(planned.map(namesOf), ['built-remote']);
 });
 
-test('applies nothing if the manifest was edited while the dialog was open', async () => {
+test('applies nothing if the manifest was edited while its plan was open', async () => {
   fake.files = { '/a.yaml': configMap('a') };
   const { runs, services, deps: all } = deps();
-  services.differences.showText = () => Promise.resolve(void (fake.files = { '/a.yaml': configMap('b') }));
-  fake.reset('Show Plan', 'Back to Dialog', 'Apply');
+  Object.assign(
+    services.planTabs,
+    fakePlanTabs(() => (fake.files = { '/a.yaml': configMap('b') })),
+  );
+  fake.reset('Show Plan', 'Apply');
   await assert.rejects(applyManifest(all, new Uri('/a.yaml')), { code: 'conflict' });
   assert.deepEqual(runs, []);
 });
@@ -303,7 +310,17 @@ test('Show Plan also opens the diff', async () => {
   fake.reset('Show Plan');
   await assert.rejects(applyManifest(all, new Uri('/a.yaml')), { code: 'cancelled' });
   assert.deepEqual([runs, methods.at(-1), opened.length], [[], applyRequests.diff.method, 1]);
-  assert.deepEqual(fake.texts('information'), ['Apply ConfigMap a to test (namespace shop)?']);
+  assert.deepEqual([fake.texts('tab'), fake.texts('information')], [['Plan: Apply a'], []]);
+});
+
+test('a double click shows one dialog', async () => {
+  fake.files = { '/a.yaml': configMap('a'), '/remote/kustomization.yaml': 'resources: [github.com/a/b]\n' };
+  for (const path of ['/a.yaml', '/remote']) {
+    const { deps: all } = deps();
+    fake.reset();
+    await Promise.allSettled([applyManifest(all, new Uri(path)), applyManifest(all, new Uri(path))]);
+    assert.equal(fake.texts('dialog').length, 1, path);
+  }
 });
 
 test('passes on the arguments with which kubectl reads the same files', async () => {

@@ -18,6 +18,7 @@ import {
   window,
   workspace,
 } from '../../../support/fakeVscode.ts';
+import { fakePlanTabs } from '../../../support/fakePlanTabs.ts';
 import { fakePlanner, planWith } from '../support.ts';
 
 const { applyEdit, newEdit } = await import('../../../../src/operations/edit/applyEdit.ui.ts');
@@ -95,7 +96,8 @@ function openEditor({
     ...services,
     liveEdits,
     savedSets: { unfinished: [] },
-    differences: { show: () => undefined, showText: () => close() },
+    differences: { show: () => undefined },
+    planTabs: fakePlanTabs(() => close()),
     runtimeErrors: () => [],
     showServerFindings: () => undefined,
   };
@@ -147,7 +149,7 @@ for (const start of ['save', 'apply'] as const) {
   });
 
   test(`discarding the editor after Show Plan abandons the edit (${start})`, async () => {
-    fake.reset('Show Plan', 'Back to Dialog', 'Apply');
+    fake.reset('Show Plan', 'Apply');
     const editor = openEditor();
     await editor[start]();
     assert.partialDeepStrictEqual(await editor.state(), { isOpen: false, errors: ['cancelled'], runs: 0 });

@@ -7,19 +7,13 @@ import { askText, type Choice, pick } from '../host/quickInput.ts';
 import type { Settings } from '../host/settings.ts';
 import type { WorkerClient } from '../host/workerClient.ts';
 import { toYaml } from '../manifests/yaml/scalars.ts';
-import {
-  commonNamespace,
-  describePlace,
-  dialogText,
-  dialogTitle,
-  fittingLines,
-  isDangerous,
-  isRoutine,
-  withSelection,
-} from '../plans/dialog/dialogText.ts';
+import { alarms, describePlace, dialogText, dialogTitle, fittingLines } from '../plans/dialog/dialogText.ts';
+import { isDangerous } from '../plans/dialog/outcomes.ts';
+import { commonNamespace } from '../plans/dialog/planFacts.ts';
 import type { Known } from '../plans/dialog/effectsText.ts';
 import { gravestAction } from '../plans/dialog/extrasText.ts';
-import { deletesData, findRefusal, planText } from '../plans/dialog/planText.ts';
+import { deletesData, findRefusal } from '../plans/dialog/planFacts.ts';
+import { planText } from '../plans/dialog/planText.ts';
 import { sentences } from '../plans/dialog/riskType.ts';
 import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
 import { objectLabel } from '../plans/model/changeText.ts';
@@ -44,7 +38,7 @@ export interface ConfirmDeps {
 export interface Question {
   readonly target: ClusterRef;
   readonly operation: Operation;
-  /** Returns the question for a place such as `prod (namespace shop)`. */
+  /** Returns the question for a place such as `prod/shop`. */
   readonly message: (place: string, plan: Plan) => string;
   /** The label of the button that runs the plan, unless that does something graver. A preview has none. */
   readonly action: string | ((plan: Plan) => string) | undefined;
@@ -55,7 +49,7 @@ export interface Question {
   /** A line below the summary. It must say something about this case, not about the command. */
   readonly detail?: string | ((plan: Plan, cluster: ClusterRef) => string | undefined);
   /** The objects that the user has selected. If the question only counts them, the text names them. */
-  readonly selection?: Parameters<typeof withSelection>[1];
+  readonly selection?: Known['selected'];
   /** Returns the fields and objects that the question already names. */
   known?(plan: Plan): Known;
   /** Returns what the user must decide before the dialog, if anything. */
@@ -308,14 +302,14 @@ async function askForConfirmation(
 ): Promise<void> {
   const { question, plan, cluster, news } = proposal;
   const message = dialogTitle(questionText(proposal), plan);
-  const lines = dialogText(plan, { news, note: detailText(proposal), known: question.known?.(plan) });
-  const detail = withSelection(lines, question.selection ?? []);
+  const known = { ...question.known?.(plan), selected: question.selection };
+  const detail = [dialogText(plan, { news, note: detailText(proposal), known })];
   const showPlan = vscode.l10n.t('Show Plan');
   // Enter chooses the first button.
   const actions = isDangerous(plan)
     ? [showPlan, ...actionLabels(proposal)]
     : [...actionLabels(proposal), showPlan];
-  const answer = await showDialog({ message, detail, actions, isRoutine: isRoutine(plan) });
+  const answer = await showDialog({ message, detail, actions, isRoutine: !alarms(plan) });
   // A tab can stay open for long, and must not block its command.
   reservation.dispose();
   const isConfirmed = answer === showPlan ? await askInTab(deps, proposal) : answer !== undefined;
@@ -381,7 +375,10 @@ async function askInTab({ planTabs, settings }: ConfirmDeps, proposal: Proposal)
 function savedDefinitionLines(operation: Operation): readonly string[] {
   if (operation.type !== 'resume') return [];
   const { spec } = parseDefinition(operation.saved);
-  return toYaml(spec).trimEnd().split('\n');
+  return toYaml(spec)
+    .trimEnd()
+    .split('\n')
+    .map((line) => `| ${line}`);
 }
 
 /** Returns the equivalent commands, or the reason why the user's shell can't run them. */

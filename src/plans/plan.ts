@@ -73,6 +73,8 @@ export interface Plan {
   /** The objects that the steps leave out on purpose. Others may delete those that aren't in `kept`. */
   readonly skipped?: readonly ObjectRef[];
   readonly newSets?: readonly NewSetData[];
+  /** The bound claims that the added pods of an existing StatefulSet get from its claim templates. */
+  readonly reusedClaims?: readonly ObjectRef[];
   readonly availability: readonly Availability[];
   /** The workloads of the objects that the effects and risks name. */
   readonly workloads?: Workloads;

@@ -18,7 +18,7 @@ export async function drainNode(deps: ConfirmDeps, arg?: unknown): Promise<void>
   const confirmed = await confirmPlan(deps, {
     target: node,
     operation: { type: 'drain', node: name, uid: node.uid },
-    message: (place) => vscode.l10n.t('Drain node {0} in {1}?', name, place),
+    message: (place) => vscode.l10n.t('Drain {0} in {1}?', name, place),
     action: vscode.l10n.t('Drain'),
     losingAction: vscode.l10n.t('Drain, Delete Data'),
     name,

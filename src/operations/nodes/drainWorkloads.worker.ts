@@ -8,6 +8,7 @@ import { budgetsOf } from '../../plans/model/budgets.ts';
 import { controllerOf, isPod, type PodItem, types } from '../../plans/model/item.ts';
 import type { Model } from '../../plans/model/model.ts';
 import type { StepObject } from '../../plans/model/refs.ts';
+import { workloadOf } from '../../plans/model/workloads.ts';
 import { inParallel, type Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { pathOf } from '../../plans/steps/helpers/requests.worker.ts';
 
@@ -72,19 +73,13 @@ function deploymentRisks(model: Model): readonly Risk[] {
   const isUnprotected = (pod: PodItem): boolean =>
     model.cordoned.has(pod.node ?? '') &&
     !budgetsOf(model, pod).some(({ raw }) => raw.status?.desiredHealthy);
-  const emptied = [...Map.groupBy(ready, (pod) => `${pod.namespace}/${deploymentOf(pod)}`).values()].filter(
-    (pods) => pods.every(isUnprotected),
-  );
+  const emptied = [
+    ...Map.groupBy(ready, (pod) => `${pod.namespace}/${workloadOf(pod).name}`).values(),
+  ].filter((pods) => pods.every(isUnprotected));
   const byDuration = Map.groupBy(emptied, (pods) => pods.every(({ uid }) => model.stranded.has(uid)));
   return [...byDuration].map(([isLasting, all]) => ({
     code: 'drain-outage',
-    names: all.map(([pod]) => deploymentOf(pod as PodItem)),
+    names: all.map(([pod]) => workloadOf(pod as PodItem).name),
     isLasting,
   }));
-}
-
-function deploymentOf(pod: PodItem): string {
-  const { name = '' } = controllerOf(pod) ?? {};
-  const suffix = `-${pod.labels['pod-template-hash']}`;
-  return name.endsWith(suffix) ? name.slice(0, -suffix.length) : name;
 }

@@ -20,8 +20,8 @@ export async function restart(
     operation: { type: 'restart', sets },
     message: (place) =>
       only
-        ? vscode.l10n.t('Restart the pods of {0} {1} in {2}?', only.kind, only.name, place)
-        : vscode.l10n.t('Restart the pods of {0} workloads in {1}?', sets.length, place),
+        ? vscode.l10n.t('Restart {0} in {1}?', only.name, place)
+        : vscode.l10n.t('Restart {0} workloads in {1}?', sets.length, place),
     action: vscode.l10n.t('Restart'),
     selection: sets,
     name: only?.name,

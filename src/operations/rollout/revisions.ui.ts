@@ -40,7 +40,7 @@ export async function rollBack(deps: ConfirmDeps, arg?: unknown): Promise<void> 
     target: set,
     operation: { type: 'rollBack', set, revision: revision.name },
     message: (place) =>
-      vscode.l10n.t('Roll back {0} {1} to revision {2} in {3}?', set.kind, set.name, revision.number, place),
+      vscode.l10n.t('Roll back {0} to revision {1} in {2}?', set.name, revision.number, place),
     action: vscode.l10n.t('Roll Back'),
     known: () => ({ changed: set }),
     showDiff: () => compare(deps, set, current, revision),

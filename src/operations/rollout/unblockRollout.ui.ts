@@ -3,7 +3,7 @@ import { cancelled } from '../../base/errors.ts';
 import { showDialog } from '../../host/notify.ts';
 import { selectedSet } from '../../host/pickers.ts';
 import { fittingLines } from '../../plans/dialog/dialogText.ts';
-import { kindsText } from '../../plans/dialog/effectsText.ts';
+import { kindsText } from '../../plans/model/kindsText.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 import { stepObjects } from '../../plans/model/refs.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';

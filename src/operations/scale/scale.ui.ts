@@ -13,8 +13,6 @@ interface Counted extends PodCounts {
   readonly set: SetRef;
 }
 
-const known = () => ({ paths: ['spec.replicas'] });
-
 export async function scaleSet(deps: ConfirmDeps, clicked?: unknown, selected?: unknown): Promise<void> {
   const [first, ...others] = rowsOf(clicked, selected).flatMap(setOf);
   if (first && others.length > 0) return scaleSeveral(deps, [first, ...others]);
@@ -51,8 +49,8 @@ async function confirmScale(deps: ConfirmDeps, set: SetRef, replicas: number): P
   await confirmPlan(deps, {
     target: set,
     operation: { type: 'scale', set, replicas },
-    message: (place) => vscode.l10n.t('Scale StatefulSet {0} to {1} in {2}?', set.name, replicas, place),
-    known,
+    message: (place) => vscode.l10n.t('Scale {0} to {1} in {2}?', set.name, replicas, place),
+    known: () => ({ changed: set }),
     action: vscode.l10n.t('Scale'),
   });
 }
@@ -71,7 +69,7 @@ async function scaleSeveral(deps: ConfirmDeps, sets: readonly [SetRef, ...SetRef
   const samples = all.map(({ set, current }) => ({ set, replicas: current + 1 }));
   await assertPossible(deps, target, [{ type: 'scaleSeveral', scalings: samples }]);
   const title = vscode.l10n.t('Scale {0} StatefulSets', sets.length);
-  const common = { target, known, action: vscode.l10n.t('Scale') };
+  const common = { target, action: vscode.l10n.t('Scale') };
   const start = await pickStart(title, all);
   if (start) {
     const { scalings, message, detail } = start;

@@ -53,8 +53,7 @@ export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<vo
     const { steps } = await confirmRecreation(deps, {
       target: set,
       operation: { type: 'grow', set, template: template.name, size },
-      message: (place) =>
-        vscode.l10n.t('Grow the volumes of StatefulSet {0} to {1} in {2}?', set.name, size, place),
+      message: (place) => vscode.l10n.t('Grow the volumes of {0} to {1} in {2}?', set.name, size, place),
       action: vscode.l10n.t('Grow'),
       known: () => ({
         paths: [`spec.volumeClaimTemplates[${template.name}].spec.resources.requests.storage`],

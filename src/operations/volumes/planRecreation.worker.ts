@@ -158,10 +158,18 @@ export function recreationRisks(step: RecreateSetStep, { spec: old = {} }: AnySe
   const { spec = {} } = parseDefinition(saved);
   const [from, to] = [old, spec].map((version) => replaceableFields(version).volumeClaimTemplates);
   const addsTemplate = claimTemplateNames(spec).length > claimTemplateNames(old).length;
+  const changesClass = spec.volumeClaimTemplates?.some((template) =>
+    old.volumeClaimTemplates?.some(
+      ({ metadata, spec: before }) =>
+        metadata?.name === template.metadata?.name &&
+        before?.storageClassName !== template.spec?.storageClassName,
+    ),
+  );
   const risk: Risk = {
     code: 'immutable',
     set: object.name,
     addsTemplate,
+    changesClass,
     changesTemplate: !isSameJson(from, to),
   };
   const risks = [risk, ...revisionRisks(step)];

@@ -58,8 +58,13 @@ export const availabilityRiskTypes = {
       isTemporary
         ? l10n.t('{0} {1} will have no ready pod until a new one has started.', kind, set)
         : l10n.t('No pod of {0} will be ready.', set),
-    headline: ({ set, isTemporary }) => isTemporary ? l10n.t('{0} is down until a new pod is ready.', set) : l10n.t('{0} goes down.', set),
- outcome: ({ isTemporary }) => ({ kind: 'down', reason: '', ...(isTemporary && { rank: 1, aside: l10n.t('until a new pod is ready') }) }),
+    headline: ({ set, isTemporary }) =>
+      isTemporary ? l10n.t('{0} is down until a new pod is ready.', set) : l10n.t('{0} goes down.', set),
+    outcome: ({ isTemporary }) => ({
+      kind: 'down',
+      reason: '',
+      ...(isTemporary && { rank: 1, aside: l10n.t('until a new pod is ready') }),
+    }),
   }),
   majority: defineRisk<Quorum>({
     meaning: 'Half or fewer of the members of a quorum system, such as ZooKeeper or etcd, stay ready',
@@ -76,9 +81,12 @@ export const availabilityRiskTypes = {
             quorum.ready,
             quorum.members,
           ),
-    outcome: (quorum) => ({ kind: 'noQuorum', rank: Number(quorum.peers.length > 0),
- aside: l10n.t('{0} of {1} ready', quorum.ready, quorum.members),
- reason: quorum.peers.length > 0 ? sharedQuorumText(quorum) : readyShareText(quorum), }),
+    outcome: (quorum) => ({
+      kind: 'noQuorum',
+      rank: Number(quorum.peers.length > 0),
+      aside: l10n.t('{0} of {1} ready', quorum.ready, quorum.members),
+      reason: quorum.peers.length > 0 ? sharedQuorumText(quorum) : readyShareText(quorum),
+    }),
   }),
   'half-ready': defineRisk<Quorum>({
     meaning: 'Half of the members stay ready, and another workload, such as an arbiter, may break the tie',
@@ -145,7 +153,15 @@ export const availabilityRiskTypes = {
     losesData: false,
     message: ({ objects, changes }) =>
       l10n.t('Re-creating {0} applies another revision: {1}.', objectsText(objects), changeText(changes)),
-    outcome: ({ objects, changes, isResumed }) => ({ reason: isResumed ? undefined : l10n.t('An unfinished rollout also changes {0}: {1}.', objectsText(objects), shortChangeText(changes)) }),
+    outcome: ({ objects, changes, isResumed }) => ({
+      reason: isResumed
+        ? undefined
+        : l10n.t(
+            'An unfinished rollout also changes {0}: {1}.',
+            objectsText(objects),
+            shortChangeText(changes),
+          ),
+    }),
   }),
   downgrade: defineRisk<Objects & { set: string; namespace?: string; changes: readonly FieldChange[] }>({
     meaning: 'A pod below the partition is re-created with an older revision than it has',
@@ -158,7 +174,9 @@ export const availabilityRiskTypes = {
         objectsText(objects),
         changeText(changes),
       ),
-    outcome: ({ changes }) => ({ reason: l10n.t('The partition undoes the update: {0}.', shortChangeText(changes)) }),
+    outcome: ({ changes }) => ({
+      reason: l10n.t('The partition undoes the update: {0}.', shortChangeText(changes)),
+    }),
   }),
   obstacle: defineRisk<BlockedPods>({
     meaning: "A pod won't come back, or a [new pod](plan-reference.md#new-pods) won't start",
@@ -166,7 +184,7 @@ export const availabilityRiskTypes = {
     losesData: false,
     headline: (pods) => (pods.isLost && !pods.awaitsUncordon ? obstacleText(pods) : undefined),
     message: (pods) => sentences(obstacleText(pods), peerText(pods), obstacleRemedy(pods)),
- outcome: obstacleOutcome,
+    outcome: obstacleOutcome,
   }),
   'ordered-return': defineRisk<Objects & { first: string }>({
     meaning: 'With OrderedReady, deleted pods return only after the lowest of them is ready',
@@ -174,7 +192,13 @@ export const availabilityRiskTypes = {
     losesData: false,
     headline: ({ objects, first }) => waitingText(objectsText(objects, 3), first),
     message: ({ objects, first }) => sentences(waitingText(objectsText(objects, 3), first), orderText(first)),
- outcome: ({ objects, first }) => ({ kind: 'staysDown', names: objects.map(({ name }) => name), aside: l10n.t('until {0} is ready', first), reason: '', wayOut: orderText(first) }),
+    outcome: ({ objects, first }) => ({
+      kind: 'staysDown',
+      names: objects.map(({ name }) => name),
+      aside: l10n.t('until {0} is ready', first),
+      reason: '',
+      wayOut: orderText(first),
+    }),
   }),
   excluded: defineRisk<{ set: string; nodes: Names }>({
     meaning: 'A node loses its pod of a DaemonSet, and is excluded from getting a new one',
@@ -187,7 +211,11 @@ export const availabilityRiskTypes = {
         set,
         namesText(nodes, 3),
       ),
-    outcome: ({ set, nodes }) => ({ kind: 'staysDown', names: [l10n.t('{0} on {1}', set, namesText(nodes, 3))], reason: l10n.t('Taints, or its node selector or affinity, exclude it there.') }),
+    outcome: ({ set, nodes }) => ({
+      kind: 'staysDown',
+      names: [l10n.t('{0} on {1}', set, namesText(nodes, 3))],
+      reason: l10n.t('Taints, or its node selector or affinity, exclude it there.'),
+    }),
   }),
   mutation: defineRisk<{ kind: string; name: string; changes: readonly FieldChange[]; isInSpec: boolean }>({
     meaning: 'Admission changes more than the steps do. The effects include it',
@@ -237,7 +265,12 @@ export const availabilityRiskTypes = {
     losesData: false,
     headline: ({ set, nodes }) => networkText(set, nodes),
     message: ({ set, nodes }) => sentences(networkText(set, nodes), pluginText(set)),
- outcome: ({ set }) => ({ kind: 'down', rank: -1, aside: l10n.t('the network plugin'), reason: pluginText(set) }),
+    outcome: ({ set }) => ({
+      kind: 'down',
+      rank: -1,
+      aside: l10n.t('the network plugin'),
+      reason: pluginText(set),
+    }),
   }),
   'object-in-use': defineRisk<Objects & { kind: string; name: string }>({
     meaning: 'A remaining workload uses a deleted ServiceAccount, ConfigMap, Secret or governing Service',
@@ -290,7 +323,8 @@ export const availabilityRiskTypes = {
             service,
             objectsText(objects),
           ),
-    outcome: ({ service, hasOthers }) => hasOthers ? {} : { kind: 'down', names: [`Service ${service}`], aside: l10n.t('no endpoints') },
+    outcome: ({ service, hasOthers }) =>
+      hasOthers ? {} : { kind: 'down', names: [`Service ${service}`], aside: l10n.t('no endpoints') },
   }),
   'waits-for-node': defineRisk<{ nodes: Names; delaysSuccessor: boolean }>({
     meaning: 'The remaining effects are _delayed_ until a node is ready',
@@ -359,11 +393,17 @@ function sharedQuorumText({ set, ready, members, peers }: Quorum): string {
 }
 
 function orderText(first: string): string {
-  return l10n.t("Pods return one at a time. If {0} can't get ready without its peers, delete only {0}.", first);
+  return l10n.t(
+    "Pods return one at a time. If {0} can't get ready without its peers, delete only {0}.",
+    first,
+  );
 }
 
 function pluginText(set: string): string {
-  return l10n.t("Without network plugin {0}, new pods there may not start, and its routes and network policies aren't updated.", set);
+  return l10n.t(
+    "Without network plugin {0}, new pods there may not start, and its routes and network policies aren't updated.",
+    set,
+  );
 }
 
 function peerText({ peer }: BlockedPods): string {
@@ -373,9 +413,16 @@ function peerText({ peer }: BlockedPods): string {
 function obstacleOutcome(pods: BlockedPods): Wording {
   const names = pods.daemonSet === undefined ? pods.positions : [blockedPodsText(pods)];
   const wayOut = obstacleRemedy(pods);
-  if (pods.awaitsUncordon) return { kind: pods.lacksRoom ? 'waitsForRoom' : 'waitsForNode', names, reason: '' };
+  if (pods.awaitsUncordon)
+    return { kind: pods.lacksRoom ? 'waitsForRoom' : 'waitsForNode', names, reason: '' };
   if (!pods.isLost) return { names, reason: sentences(obstacleText(pods), peerText(pods)), wayOut };
-  return { kind: 'staysDown', names, aside: lookUpCause(pods.reason).summary, reason: peerText(pods), wayOut };
+  return {
+    kind: 'staysDown',
+    names,
+    aside: lookUpCause(pods.reason).summary,
+    reason: peerText(pods),
+    wayOut,
+  };
 }
 
 function rolloutConditionText({ pods, nodes }: AwaitedByRollout): string {

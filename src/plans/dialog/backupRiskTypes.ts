@@ -34,8 +34,9 @@ export const backupRiskTypes = {
     level: 'availability',
     losesData: false,
     headline: ({ starters }) => l10n.t('{0} must be suspended.', namesText(starters, 2)),
-    message: ({ set, starters }) => sentences(l10n.t('{0} must be suspended.', namesText(starters, 2)), suspensionText(set)),
- outcome: ({ set }) => ({ reason: suspensionText(set) }),
+    message: ({ set, starters }) =>
+      sentences(l10n.t('{0} must be suspended.', namesText(starters, 2)), suspensionText(set)),
+    outcome: ({ set }) => ({ reason: suspensionText(set) }),
   }),
   'scales-from-zero': defineRisk<{ set: string; name: string }>({
     meaning: 'An autoscaler with `minReplicas: 0` could start the pods during a backup or restore',
@@ -74,10 +75,12 @@ export const backupRiskTypes = {
         ? 'availability'
         : 'data',
     losesData: ({ limit }) => ['losesData', 'part', 'spansSets'].includes(limit),
-    headline: (risk) =>
-      STATED_LIMITS.includes(risk.limit) ? limitText(risk) : undefined,
+    headline: (risk) => (STATED_LIMITS.includes(risk.limit) ? limitText(risk) : undefined),
     message: limitText,
-    outcome: ({ limit }) => ({ kind: limit === 'losesData' ? 'dataLost' : undefined, reason: STATED_LIMITS.includes(limit) ? '' : undefined }),
+    outcome: ({ limit }) => ({
+      kind: limit === 'losesData' ? 'dataLost' : undefined,
+      reason: STATED_LIMITS.includes(limit) ? '' : undefined,
+    }),
   }),
   'backup-password': defineRisk<{
     contents: Unread | 'saved' | 'none' | 'missing' | 'absent';
@@ -146,7 +149,10 @@ export const backupRiskTypes = {
 };
 
 function suspensionText(set: string): string {
-  return l10n.t("Kube Sets can't check the suspension. Without it, {0} may start halfway through the copy.", set);
+  return l10n.t(
+    "Kube Sets can't check the suspension. Without it, {0} may start halfway through the copy.",
+    set,
+  );
 }
 
 export function limitText({ limit, title, set, others }: SystemLimit): string {

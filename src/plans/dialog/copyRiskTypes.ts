@@ -36,8 +36,10 @@ export const copyRiskTypes = {
         replicas,
       );
     },
-    headline: ({ set, isRunning }) => isRunning ? l10n.t('{0} is down until the copy is done.', set) : undefined,
- outcome: ({ isRunning }) => isRunning ? { kind: 'down', aside: l10n.t('until the copy is done'), reason: '' } : { kind: 'note' },
+    headline: ({ set, isRunning }) =>
+      isRunning ? l10n.t('{0} is down until the copy is done.', set) : undefined,
+    outcome: ({ isRunning }) =>
+      isRunning ? { kind: 'down', aside: l10n.t('until the copy is done'), reason: '' } : { kind: 'note' },
   }),
   'data-replaced': defineRisk<Replacement>({
     meaning: '_Restore_ replaces all files in the claims of a StatefulSet',
@@ -56,7 +58,11 @@ export const copyRiskTypes = {
         ),
         killedText({ wasKilled }),
       ),
-    outcome: (risk) => ({ kind: 'dataLost', rank: -1, reason: sentences(backupText(risk), killedText(risk)) }),
+    outcome: (risk) => ({
+      kind: 'dataLost',
+      rank: -1,
+      reason: sentences(backupText(risk), killedText(risk)),
+    }),
   }),
   'deleted-first': defineRisk({
     meaning: "_Restore_ deletes the present data before it copies, because both copies wouldn't fit",

@@ -20,7 +20,7 @@ export const dataRiskTypes = {
     level: 'data',
     losesData: true,
     message: (loss) => (loss.type === 'contents' ? lossText(loss) : l10n.t('Data loss: {0}', lossText(loss))),
-    outcome: (loss) => loss.type === 'contents' ? {} : { kind: 'dataLost', reason: lossText(loss, 3) },
+    outcome: (loss) => (loss.type === 'contents' ? {} : { kind: 'dataLost', reason: lossText(loss, 3) }),
   }),
   'volume-released': defineRisk<Objects<{ volume?: string }>>({
     meaning: 'A claim will be deleted, but its data stays in a released PersistentVolume',
@@ -33,7 +33,12 @@ export const dataRiskTypes = {
         objectsText(objects),
         volumesText(objects),
       ),
-    outcome: ({ objects }) => ({ reason: objects.length === 1 ? l10n.t('It stays in the released PersistentVolume {0}.', volumesText(objects)) : l10n.t('It stays in the released PersistentVolumes {0}.', volumesText(objects)) }),
+    outcome: ({ objects }) => ({
+      reason:
+        objects.length === 1
+          ? l10n.t('It stays in the released PersistentVolume {0}.', volumesText(objects))
+          : l10n.t('It stays in the released PersistentVolumes {0}.', volumesText(objects)),
+    }),
   }),
   'volume-gone': defineRisk<Objects>({
     meaning: 'A Lost claim will be deleted',
@@ -45,7 +50,10 @@ export const dataRiskTypes = {
         'Volume claims will be deleted: {0}. Their PersistentVolumes are already gone, so no disk is deleted.',
         objectsText(objects),
       ),
-    outcome: () => ({ kind: 'warning', reason: l10n.t('Their PersistentVolumes are already gone, so no disk is deleted.') }),
+    outcome: () => ({
+      kind: 'warning',
+      reason: l10n.t('Their PersistentVolumes are already gone, so no disk is deleted.'),
+    }),
   }),
   retention: defineRisk<Retention>({
     meaning: 'A retention or reclaim policy will delete data later',
@@ -99,7 +107,9 @@ export const dataRiskTypes = {
             'If the old containers are still running, two pods with the same name may write to one volume and damage its data.',
           )
         : l10n.t('The old containers may keep running alongside the new ones.'),
-    outcome: ({ reusesNames }) => ({ reason: reusesNames ? l10n.t('Two pods may then write to one volume.') : '' }),
+    outcome: ({ reusesNames }) => ({
+      reason: reusesNames ? l10n.t('Two pods may then write to one volume.') : '',
+    }),
   }),
   'node-ready': defineRisk<{ node: string }>({
     meaning: 'The node of a force-deleted pod is ready',
@@ -156,7 +166,14 @@ export const dataRiskTypes = {
             names,
           );
     },
-    outcome: ({ volumes, isDatabase }) => isDatabase ? { kind: 'dataLost', rank: 1 } : { kind: 'filesLost', aside: `emptyDir ${namesText(volumes, 3)}`, reason: l10n.t('They are in emptyDir volumes: {0}.', namesText(volumes, 3)) },
+    outcome: ({ volumes, isDatabase }) =>
+      isDatabase
+        ? { kind: 'dataLost', rank: 1 }
+        : {
+            kind: 'filesLost',
+            aside: `emptyDir ${namesText(volumes, 3)}`,
+            reason: l10n.t('They are in emptyDir volumes: {0}.', namesText(volumes, 3)),
+          },
   }),
   'container-files': defineRisk<UnkeptDirectory & { name: string }>({
     meaning: "The data directory of a known system is, or may be, outside the pod's volumes",

@@ -58,11 +58,13 @@ function titleOf(all: readonly Outcome[]): Title | undefined {
   const worst = all.find(isGrave);
   if (!worst) return undefined;
   const { title, sentences: hasSentences } = traitsOf(worst.kind);
-  const isPeer = (one: Outcome): boolean => one !== worst && one.kind === worst.kind && one.rank === worst.rank;
+  const isPeer = (one: Outcome): boolean =>
+    one !== worst && one.kind === worst.kind && one.rank === worst.rank;
   const peers = title && !hasSentences ? all.filter(isPeer) : [];
   const outcomes = [worst, ...peers] as const;
   const names = namesOf(outcomes);
-  const general = title?.(namesText(names, MAX_TITLE_NAMES), names.length === 1) ?? l10n.t('Data is at risk.');
+  const general =
+    title?.(namesText(names, MAX_TITLE_NAMES), names.length === 1) ?? l10n.t('Data is at risk.');
   return { text: peers.length > 0 ? general : (worst.headline ?? general), outcomes };
 }
 
@@ -157,14 +159,19 @@ function listLines(kind: OutcomeKind, outcomes: readonly Outcome[], title?: Titl
 }
 
 /** Gives each outcome a line, and names the workloads of those that don't fit. */
-function sentenceLines(kind: OutcomeKind, outcomes: readonly Outcome[], title?: Title, advised?: Outcome): Lines {
+function sentenceLines(
+  kind: OutcomeKind,
+  outcomes: readonly Outcome[],
+  title?: Title,
+  advised?: Outcome,
+): Lines {
   const { sentences: most = 0, alarms: isAboutData } = traitsOf(kind);
   // Each danger to data keeps its own advice. Of other risks, one stands for all with its code.
   const isRepeated = (one: Outcome): boolean =>
     !isAboutData && one.names.length > 0 && one.risk !== undefined && !isGrave(one);
-  const groups = [...Map.groupBy(outcomes, (one) => (isRepeated(one) ? one.risk?.code : one)).values()].flatMap(
-    (group) => (namesOf(group).length < group.length ? group.map((one) => [one]) : [group]),
-  );
+  const groups = [
+    ...Map.groupBy(outcomes, (one) => (isRepeated(one) ? one.risk?.code : one)).values(),
+  ].flatMap((group) => (namesOf(group).length < group.length ? group.map((one) => [one]) : [group]));
   const lines = groups.slice(0, most).flatMap(([one, ...others]) => {
     if (!one) return [];
     const isInTitle = one === title?.outcomes[0];

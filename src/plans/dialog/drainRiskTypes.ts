@@ -30,9 +30,15 @@ export const drainRiskTypes = {
     losesData: false,
     headline: blockedHeadline,
     message: (blocker) => sentences(blockedHeadline(blocker), blockerText(blocker), unblockingText(blocker)),
- outcome: (blocker) => ({ kind: 'blocked', rank: Number('unless' in blocker && blocker.unless !== undefined),
- aside: ['budget', 'budgets', 'syncFailed'].includes(blocker.type) ? l10n.t('by its budget') : blockerText(blocker),
- reason: blockerText(blocker), wayOut: unblockingText(blocker) }),
+    outcome: (blocker) => ({
+      kind: 'blocked',
+      rank: Number('unless' in blocker && blocker.unless !== undefined),
+      aside: ['budget', 'budgets', 'syncFailed'].includes(blocker.type)
+        ? l10n.t('by its budget')
+        : blockerText(blocker),
+      reason: blockerText(blocker),
+      wayOut: unblockingText(blocker),
+    }),
   }),
   'drain-force': defineRisk<Objects>({
     meaning: 'A drain evicts pods without a controller, or whose DaemonSet is gone. kubectl needs `--force`',
@@ -42,15 +48,27 @@ export const drainRiskTypes = {
       length === 1 ? l10n.t("A pod won't come back.") : l10n.t("{0} pods won't come back.", length),
     message: ({ objects }) =>
       l10n.t('No controller will re-create {0}.', objectsText(objects, Infinity, true)),
-    outcome: ({ objects }) => ({ kind: 'staysDown', names: objects.map(qualifiedName), aside: l10n.t('no controller'), reason: l10n.t('No controller will re-create {0}.', objectsText(objects, 3, true)) }),
+    outcome: ({ objects }) => ({
+      kind: 'staysDown',
+      names: objects.map(qualifiedName),
+      aside: l10n.t('no controller'),
+      reason: l10n.t('No controller will re-create {0}.', objectsText(objects, 3, true)),
+    }),
   }),
   'drain-fails-job': defineRisk<Objects>({
     meaning: 'A drain evicts the pod of a Job that has no retry left',
     level: 'availability',
     losesData: false,
     headline: ({ objects }) => l10n.t('Job {0} will fail.', objectsText(objects, 3)),
-    message: ({ objects }) => sentences(l10n.t('Job {0} will fail.', objectsText(objects, 3)), noRetryText(), jobWayOut()),
- outcome: ({ objects }) => ({ kind: 'staysDown', names: objects.map(({ name }) => `Job ${name}`), aside: l10n.t('fails'), reason: noRetryText(), wayOut: jobWayOut() }),
+    message: ({ objects }) =>
+      sentences(l10n.t('Job {0} will fail.', objectsText(objects, 3)), noRetryText(), jobWayOut()),
+    outcome: ({ objects }) => ({
+      kind: 'staysDown',
+      names: objects.map(({ name }) => `Job ${name}`),
+      aside: l10n.t('fails'),
+      reason: noRetryText(),
+      wayOut: jobWayOut(),
+    }),
   }),
   'drain-restarts-job': defineRisk<Objects>({
     meaning: 'A drain evicts the pod of a Job, which starts it again',
@@ -66,8 +84,9 @@ export const drainRiskTypes = {
       isLasting
         ? l10n.t('No pod of {0} will be ready.', namesText(names, 3))
         : l10n.t('Without a ready pod until a new one has started: {0}.', namesText(names, 6)),
-    headline: ({ names, isLasting }) => isLasting ? outcomeKinds.down.title(namesText(names, 3), names.length === 1) : undefined,
- outcome: ({ names, isLasting }) => ({ kind: isLasting ? 'down' : 'brieflyDown', names, reason: '' }),
+    headline: ({ names, isLasting }) =>
+      isLasting ? outcomeKinds.down.title(namesText(names, 3), names.length === 1) : undefined,
+    outcome: ({ names, isLasting }) => ({ kind: isLasting ? 'down' : 'brieflyDown', names, reason: '' }),
   }),
   'drain-empty-dir': defineRisk<Objects<{ volumes?: Names }>>({
     meaning: 'A drain evicts pods with `emptyDir` volumes. kubectl needs `--delete-emptydir-data`',
@@ -92,7 +111,11 @@ const jobWayOut = (): string => l10n.t('Wait until the Job is done.');
 
 function unblockingText(blocker: Objects & DrainBlocker): string | undefined {
   if (blocker.type !== 'budget' || !blocker.isUnhealthy) return undefined;
-  return l10n.t('Use Delete Pod for {0}, or set unhealthyPodEvictionPolicy: AlwaysAllow in {1}.', objectsText(blocker.objects, 3), blocker.budget);
+  return l10n.t(
+    'Use Delete Pod for {0}, or set unhealthyPodEvictionPolicy: AlwaysAllow in {1}.',
+    objectsText(blocker.objects, 3),
+    blocker.budget,
+  );
 }
 
 function blockedHeadline(blocker: DrainBlocker): string {
@@ -143,7 +166,8 @@ function budgetText(
   pods: string,
 ): string {
   const names = namesText(awaited, 3);
-  if (isUnhealthy) return l10n.t("PodDisruptionBudget {0} keeps {1} on the node, although not ready.", budget, pods);
+  if (isUnhealthy)
+    return l10n.t('PodDisruptionBudget {0} keeps {1} on the node, although not ready.', budget, pods);
   if (awaited.length === 0)
     return l10n.t("PodDisruptionBudget {0} doesn't allow the eviction of {1}.", budget, pods);
   return isDeadlock

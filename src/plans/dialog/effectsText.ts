@@ -63,8 +63,8 @@ export function effectLines(plan: Plan, outcomes: readonly Outcome[], known: Kno
 
   const deleted = textOf(withAction('delete').filter((effect) => !isAmong(asked, effect)));
   const [created, kept] = [textOf(withAction('create'), true), textOf(keptObjects(plan), true)];
-  const [deletedLater, restartedLater, createdLater] = (['delete', 'recreate', 'create'] as const).map((action) =>
-    textOf(withAction(action, 'change'), action === 'create'),
+  const [deletedLater, restartedLater, createdLater] = (['delete', 'recreate', 'create'] as const).map(
+    (action) => textOf(withAction(action, 'change'), action === 'create'),
   );
   const reused = objectsText(plan.reusedClaims ?? [], MAX_NAMES);
   const keeping = kept && l10n.t('Keeps {0}.', kept);
@@ -160,8 +160,14 @@ function restartText(plan: Plan, pods: readonly DescribedEffect[], outcomes: rea
   if (!isReturnChecked(plan)) return l10n.t('Deletes {0} for re-creation.', list);
   const workloads = workloadsOf(plan, pods);
   if (workloads.length > 1) {
-    const names = namesText(workloads.map(({ name }) => name), MAX_NAMES);
-    return sentences(l10n.t('{0} pods of {1} restart.', pods.length, names), stayUpText(plan.availability, outcomes));
+    const names = namesText(
+      workloads.map(({ name }) => name),
+      MAX_NAMES,
+    );
+    return sentences(
+      l10n.t('{0} pods of {1} restart.', pods.length, names),
+      stayUpText(plan.availability, outcomes),
+    );
   }
   const keys = workloads.map(workloadKey);
   const { now = 0, fewest = 0 } = plan.availability.find(({ set }) => keys.includes(workloadKey(set))) ?? {};
@@ -171,9 +177,10 @@ function restartText(plan: Plan, pods: readonly DescribedEffect[], outcomes: rea
   const takesTurns = second && now - fewest === 1 && now >= pods.length;
   let text = l10n.t('Re-creates {0}.', list);
   if (takesTurns)
-    text = first.node === undefined
-      ? l10n.t('{0} pods restart one at a time.', pods.length)
-      : l10n.t('{0} pods restart one node at a time.', pods.length);
+    text =
+      first.node === undefined
+        ? l10n.t('{0} pods restart one at a time.', pods.length)
+        : l10n.t('{0} pods restart one node at a time.', pods.length);
   return sentences(text, !isStated && readyText(fewest));
 }
 
@@ -185,9 +192,12 @@ export function readyText(fewest: number): string {
 function stayUpText(sets: Plan['availability'], outcomes: readonly Outcome[]): string {
   const harmed = outcomes.filter(({ kind }) => compareKinds(kind, 'fewerReady') <= 0);
   const keys = new Set(harmed.flatMap(({ workloads }) => workloads.map(workloadKey)));
-  const { length } = sets.filter(({ set, now, fewest }) => fewest > 0 && fewest < now && !keys.has(workloadKey(set)));
+  const { length } = sets.filter(
+    ({ set, now, fewest }) => fewest > 0 && fewest < now && !keys.has(workloadKey(set)),
+  );
   if (length === 0) return '';
-  if (harmed.length === 0) return length === 1 ? l10n.t('1 workload stays up.') : l10n.t('{0} workloads stay up.', length);
+  if (harmed.length === 0)
+    return length === 1 ? l10n.t('1 workload stays up.') : l10n.t('{0} workloads stay up.', length);
   return length === 1 ? l10n.t('1 other workload stays up.') : l10n.t('{0} other workloads stay up.', length);
 }
 

@@ -21,7 +21,10 @@ const texts: Record<ExtraType, (names: string, isOne: boolean, podsReturn: boole
       : l10n.t('re-creates StatefulSets {0}, which keep their pods', names),
   restorePolicy: () => l10n.t('restores its retention policy'),
   addPartition: (names) =>
-    l10n.t('gives {0} rollingUpdate.partition: 0, or pods would return outdated (remove rollingUpdate before you change the strategy)', names),
+    l10n.t(
+      'gives {0} rollingUpdate.partition: 0, or pods would return outdated (remove rollingUpdate before you change the strategy)',
+      names,
+    ),
   replacePods: (names, _isOne, podsReturn) =>
     podsReturn
       ? l10n.t('re-creates {0}, which would block the change (not ready)', names)

@@ -54,7 +54,8 @@ export const managerRiskTypes = {
     losesData: ({ isDangerous, areVolumesRetained }) => isDangerous && !areVolumesRetained,
     headline: ({ actors, isDangerous }) => (isDangerous ? unknownText(actors) : undefined),
     message: (risk) => sentences(unknownText(risk.actors), unknownEffectText(risk)),
- outcome: (risk) => risk.isDangerous ? { kind: 'warning', reason: unknownEffectText(risk) } : { kind: 'unchecked' },
+    outcome: (risk) =>
+      risk.isDangerous ? { kind: 'warning', reason: unknownEffectText(risk) } : { kind: 'unchecked' },
   }),
   managed: defineRisk<Managed & { state?: OperatorState }>({
     meaning: 'A [manager](plans.md#managers) may undo the change, or fail because of it',
@@ -87,7 +88,10 @@ function unknownText(actors: Names): string {
 
 function unknownEffectText(risk: ClaimValues): string {
   if (risk.objects.length === 0) return '';
-  return sentences(l10n.t('The effect on these volume claims is unknown: {0}.', objectsText(risk.objects)), volumesText(risk));
+  return sentences(
+    l10n.t('The effect on these volume claims is unknown: {0}.', objectsText(risk.objects)),
+    volumesText(risk),
+  );
 }
 
 function volumesText({ areVolumesRetained, areVolumesKnown }: ClaimValues): string | undefined {

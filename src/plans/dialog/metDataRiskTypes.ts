@@ -76,7 +76,8 @@ export const metDataRiskTypes = {
     losesData: ({ isChanged }) => isChanged,
     headline: settingHeadline,
     message: (setting) => sentences(settingHeadline(setting), settingAdvice(setting)),
-    outcome: (setting) => setting.isChanged ? { reason: '', wayOut: settingAdvice(setting) } : { kind: 'unchecked' },
+    outcome: (setting) =>
+      setting.isChanged ? { reason: '', wayOut: settingAdvice(setting) } : { kind: 'unchecked' },
   }),
   'first-password': defineRisk<NewPassword>({
     meaning: 'A password that a system reads only at its first start meets existing data',
@@ -103,8 +104,9 @@ export const metDataRiskTypes = {
     level: 'data',
     losesData: true,
     headline: ({ set }) => l10n.t('{0} starts without the existing data.', set),
-    message: (risk) => sentences(l10n.t('{0} starts without the existing data.', risk.set), newNameText(risk)),
- outcome: (risk) => ({ reason: newNameText(risk) }),
+    message: (risk) =>
+      sentences(l10n.t('{0} starts without the existing data.', risk.set), newNameText(risk)),
+    outcome: (risk) => ({ reason: newNameText(risk) }),
   }),
   'earlier-volume': defineRisk<EarlierVolumes>({
     meaning: 'A claim gets another volume, or none, although its earlier one is Released',
@@ -113,15 +115,17 @@ export const metDataRiskTypes = {
     headline: () => l10n.t('The earlier data stays behind.'),
     message: (earlier) => earlierVolumesText(earlier, Infinity),
     // It explains why a password is regenerated, and why no volume matches.
- outcome: (earlier) => ({ rank: -1, reason: earlierVolumesText(earlier, 3) }),
+    outcome: (earlier) => ({ rank: -1, reason: earlierVolumesText(earlier, 3) }),
   }),
 };
 
 function newNameText({ claims, sharedServices: shared, movedServices: moved }: NewName): string {
   return sentences(
     l10n.t('The data stays in {0}, because claims are named after their StatefulSet.', namesText(claims, 3)),
-    shared.length === 1 && l10n.t('Service {0} will reach both the old and the empty pods.', namesText(shared)),
-    shared.length > 1 && l10n.t('Services {0} will reach both the old and the empty pods.', namesText(shared, 3)),
+    shared.length === 1 &&
+      l10n.t('Service {0} will reach both the old and the empty pods.', namesText(shared)),
+    shared.length > 1 &&
+      l10n.t('Services {0} will reach both the old and the empty pods.', namesText(shared, 3)),
     moved.length === 1 && l10n.t('Service {0} will reach only the empty pods.', namesText(moved)),
     moved.length > 1 && l10n.t('Services {0} will reach only the empty pods.', namesText(moved, 3)),
   );

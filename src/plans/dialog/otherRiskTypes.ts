@@ -177,7 +177,7 @@ export const otherRiskTypes = {
     level: uncheckedLevel,
     losesData: (unknown) => uncheckedLevel(unknown) === 'data',
     message: uncheckedText,
-    outcome: (unknown) => ['data', 'detail'].includes(uncheckedLevel(unknown)) ? {} : { kind: 'unchecked' },
+    outcome: (unknown) => (['data', 'detail'].includes(uncheckedLevel(unknown)) ? {} : { kind: 'unchecked' }),
   }),
 };
 

@@ -154,7 +154,11 @@ function drainOutcomes(plan: Plan, drain: Drain): readonly Outcome[] {
     ...otherCordons.slice(0, 1).map(({ node, pods }) => about('wayOut', [], uncordonText(node, pods))),
     pinned.length > 0 &&
       otherCordons.length === 0 &&
-      about('wayOut', pinned, l10n.t("If the node won't return, use Replace Volume for {0}.", objectsText(pinned, 3))),
+      about(
+        'wayOut',
+        pinned,
+        l10n.t("If the node won't return, use Replace Volume for {0}.", objectsText(pinned, 3)),
+      ),
   ].filter((outcome) => typeof outcome === 'object');
 }
 

@@ -1,6 +1,7 @@
 // The complete plan: a total, a block for each workload with the worst first, and then how it is done.
-// syntaxes/plan.tmLanguage.json colors the lines by their first symbol.
+// media/plan.tmLanguage.json colors the lines by their first symbol.
 import * as l10n from '@vscode/l10n';
+import { memo } from '../../base/memo.ts';
 import { visible } from '../../base/visible.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { changeText, type FieldChange, objectLabel } from '../model/changeText.ts';
@@ -60,7 +61,7 @@ function workloadSections(plan: Plan): readonly Section[] {
   const add = ([workload, other]: readonly Workload[], ...lines: readonly string[]): void => {
     const own = other ? undefined : workload;
     const title = own ? objectLabel(own) : l10n.t('Other');
-    blocks.getOrInsert(own ? workloadKey(own) : '', { title, lines: [] }).lines.push(...lines);
+    memo(blocks, own ? workloadKey(own) : '', () => ({ title, lines: [] })).lines.push(...lines);
   };
   const of = (object: ObjectRef): readonly Workload[] => workloadsOf(plan, [object]);
   const outcomes = Object.groupBy(findOutcomes(plan), ({ kind }) =>
@@ -81,7 +82,8 @@ function workloadSections(plan: Plan): readonly Section[] {
     const changes = (effect.changes ?? []).filter(isNew).map((change) => `    ~ ${changeText([change])}`);
     add(of(effect), effectText(effect, of(effect).length > 0), ...changes);
   }
-  for (const object of plan.kept) add(of(object), l10n.t('= {0} (kept)', labelOf(object, of(object).length > 0)));
+  for (const object of plan.kept)
+    add(of(object), l10n.t('= {0} (kept)', labelOf(object, of(object).length > 0)));
   for (const { set, now, fewest } of plan.drain?.sets ?? plan.availability)
     if (fewest > 0 && fewest < now) add([set], l10n.t('Ready pods now: {0}. {1}', now, readyText(fewest)));
   const newSets = newSetLines(plan.newSets ?? []);

@@ -24,8 +24,7 @@ interface ImmutableChange {
   readonly set: string;
   readonly addsTemplate: boolean;
   readonly changesTemplate: boolean;
-  /** The storage classes that bound claims keep, although their template gets another. */
-  readonly keptClasses?: Names;
+  readonly changesClass?: boolean;
 }
 
 interface Hold extends Objects {
@@ -71,7 +70,11 @@ export const stepRiskTypes = {
         templateText(change),
         classWayOut(change),
       ),
-    outcome: (change) => ({ reason: templateText(change), wayOut: classWayOut(change) }),
+    outcome: (change) => ({
+      kind: change.changesClass ? 'warning' : undefined,
+      reason: templateText(change),
+      wayOut: classWayOut(change),
+    }),
   }),
   'dns-names': defineRisk<{ from: string; to: string | undefined }>({
     meaning: 'A new `serviceName` changes the DNS names of the pods',
@@ -360,13 +363,13 @@ function unheldText({ unheld }: Hold): string {
   return l10n.t("{0} can't be held without moving a pod back to an older revision.", namesText(unheld));
 }
 
-function classWayOut({ keptClasses = [] }: ImmutableChange): string | undefined {
-  if (keptClasses.length === 0) return undefined;
-  return l10n.t('To move the data, follow the recipe "Change the storage class" in the manual.');
+function classWayOut({ changesClass }: ImmutableChange): string | undefined {
+  if (!changesClass) return undefined;
+  return l10n.t('To move their data, follow the recipe "Change the storage class" in the manual.');
 }
 
-function templateText({ addsTemplate, changesTemplate, keptClasses = [] }: ImmutableChange): string {
-  if (keptClasses.length > 0) return l10n.t('The existing claims stay on storage class {0}.', namesText(keptClasses, 3));
+function templateText({ addsTemplate, changesTemplate, changesClass }: ImmutableChange): string {
+  if (changesClass) return l10n.t('Bound claims stay on their storage class.');
   if (addsTemplate) return l10n.t('No data is copied to the claims of a new template.');
   return changesTemplate ? l10n.t("Bound claims don't change. Only Grow Volumes changes their size.") : '';
 }

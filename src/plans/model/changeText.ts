@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { isRecord } from '../../base/json.ts';
+import { isMap } from '../../base/json.ts';
 import { listText } from '../../base/listText.ts';
 import { isCredentialName, maskCredentials } from '../../base/mask.ts';
 import { compareNames, parsePodName } from '../../domain/names.ts';
@@ -61,7 +61,7 @@ function hasCredential(path: string, value: string): boolean {
 function valueText(path: string, value: unknown): string | undefined {
   if (path.endsWith('.image') && typeof value === 'string')
     return scalarText(value.replace(/(?<=@sha256:\w{8})\w+$/, '…'), MAX_IMAGE_LENGTH);
-  if (!/\.resources(?:\.(?:limits|requests))?$/.test(path) || !isRecord(value)) return scalarText(value);
+  if (!/\.resources(?:\.(?:limits|requests))?$/.test(path) || !isMap(value)) return scalarText(value);
   const amounts = Object.entries(value).map(([key, one]) => [key, valueText(`${path}.${key}`, one)]);
   if (amounts.some(([, text]) => text === undefined)) return undefined;
   return amounts.map((pair) => pair.join(' ')).join(', ');

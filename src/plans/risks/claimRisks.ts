@@ -1,5 +1,8 @@
+import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
+import type { Json } from '../../kube/api/types.ts';
 import type { Refusal, Risk } from '../dialog/riskTypes.ts';
+import type { Effect } from '../model/consequences.ts';
 import { isClaim, isPod, type SetItem, types } from '../model/item.ts';
 import { isUnchecked, reclaimPolicyOf, volumeOf } from '../model/model.ts';
 import { hasLostVolume, hasUnknownContents } from '../simulation/dataAtStake.ts';
@@ -49,7 +52,12 @@ export function* dataLoss({ effects, model, rollouts }: Forecast): Iterable<Risk
     return ephemeral.has(uid) ? 'ephemeral' : 'claims';
   });
   const isReclaimPolicyUnknown = isUnchecked(model.state, types.Volume);
-  for (const [type, objects] of claims) yield { code: 'data-loss', type, objects, isReclaimPolicyUnknown };
+  const withSize = (claim: Effect) => {
+    const raw: Json<V1PersistentVolumeClaim> | undefined = model.state.items.get(claim.uid ?? '')?.raw;
+    return { ...claim, size: raw?.status?.capacity?.['storage'] };
+  };
+  for (const [type, objects] of claims)
+    yield { code: 'data-loss', type, objects: objects.map(withSize), isReclaimPolicyUnknown };
   const others = lost.filter((effect) => !isClaim(effect));
   for (const objects of Map.groupBy(others, ({ kind }) => kind).values())
     yield { code: 'data-loss', type: 'objects', objects };

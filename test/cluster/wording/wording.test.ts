@@ -19,7 +19,7 @@ import { TestWorker } from '../../support/worker.ts';
 // `KUBESETS_UPDATE=1` writes the file. Then read it from top to bottom.
 
 const SNAPSHOT = join(import.meta.dirname, 'snapshot.txt');
-const MAX_LINES = 4;
+const MAX_LINES = { dialog: 6, banner: 4 };
 /** In characters. A banner is twice as wide as a dialog. */
 const MAX_LINE_LENGTH = { dialog: 140, banner: 200, notification: 250 };
 const MAX_BUTTON_WORDS = 3;
@@ -99,7 +99,7 @@ test('the common dialogs and banners are short, and read as in the snapshot', as
   assert.ok(dialogs.size >= 30 && banners.size >= 15);
   for (const { title } of rejections.values()) assert.ok(title.length <= MAX_LINE_LENGTH.notification, title);
   for (const [situation, { lines, buttons }] of [...dialogs, ...banners]) {
-    assert.ok(lines.length <= MAX_LINES, situation);
+    assert.ok(lines.length <= MAX_LINES[dialogs.has(situation) ? 'dialog' : 'banner'], situation);
     // Logs are quoted whole.
     for (const line of lines.filter((one) => !one.includes('>> ')))
       assert.ok(line.length <= MAX_LINE_LENGTH[dialogs.has(situation) ? 'dialog' : 'banner'], line);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { shouldStop } from '../../../src/cli/plan.ts';
-import { isDangerous } from '../../../src/plans/dialog/dialogText.ts';
-import { mayLoseData } from '../../../src/plans/dialog/planText.ts';
+import { isDangerous } from '../../../src/plans/dialog/outcomes.ts';
+import { mayLoseData } from '../../../src/plans/dialog/planFacts.ts';
 import type { Plan } from '../../../src/plans/plan.ts';
 import { apiWithSet, db, editing, FakeApi, readiness, ref } from '../plans/fakeApi.ts';
 

@@ -11,7 +11,7 @@ import {
   confirmPlan,
   type Question,
 } from '../../../operations/confirm.ui.ts';
-import { hasRisk } from '../../../plans/dialog/planText.ts';
+import { hasRisk } from '../../../plans/dialog/planFacts.ts';
 import { sentences } from '../../../plans/dialog/riskType.ts';
 import { namesText } from '../../../plans/model/changeText.ts';
 import type { SetRef } from '../../../state/objects/refs.ts';
@@ -40,11 +40,11 @@ export async function backUpSet(deps: Deps, arg?: unknown): Promise<void> {
   const usedBytes = await worker.request(fileRequests.usedBytes, set);
   const remark = await confirmCopy(deps, set, {
     operation: operationFor(folder),
-    message: (where) => vscode.l10n.t('Back up StatefulSet {0} in {1}?', set.name, where),
+    message: (where) => vscode.l10n.t('Back up {0} in {1}?', set.name, where),
     detail: sentences(
-      usedBytes !== null && vscode.l10n.t('The volumes of its pods hold about {0}.', sizeText(usedBytes)),
-      vscode.l10n.t('Keep this window open until it is done.'),
-      vscode.l10n.t("To avoid the stop, take a dump with the program's own tools."),
+      usedBytes !== null && vscode.l10n.t('Its volumes hold about {0}.', sizeText(usedBytes)),
+      vscode.l10n.t('Keep this window open.'),
+      vscode.l10n.t('To avoid the stop, take a dump instead.'),
     ),
     action: actionFor(vscode.l10n.t('Back Up')),
     progressTitle: () => vscode.l10n.t('Backing up {0}', set.name),
@@ -76,7 +76,7 @@ export async function restoreSet(deps: Deps, arg?: unknown): Promise<void> {
   if (unfinished && (await wantsToGoBack(set, unfinished))) {
     const remark = await confirmCopy(deps, set, {
       operation: undoing,
-      message: (where) => vscode.l10n.t('Undo the restore of StatefulSet {0} in {1}?', set.name, where),
+      message: (where) => vscode.l10n.t('Undo the restore of {0} in {1}?', set.name, where),
       action: actionFor(vscode.l10n.t('Go Back')),
       progressTitle: () => vscode.l10n.t('Undoing the restore of {0}', set.name),
     });
@@ -94,7 +94,7 @@ export async function restoreSet(deps: Deps, arg?: unknown): Promise<void> {
   const question = {
     operation,
     onProgress: () => (hasBegun = true),
-    message: (where: string) => vscode.l10n.t('Restore StatefulSet {0} in {1}?', set.name, where),
+    message: (where: string) => vscode.l10n.t('Restore {0} in {1}?', set.name, where),
     action: actionFor(vscode.l10n.t('Replace Data')),
     progressTitle: () => vscode.l10n.t('Restoring {0}', set.name),
   };
@@ -103,8 +103,7 @@ export async function restoreSet(deps: Deps, arg?: unknown): Promise<void> {
     return confirmCopy(deps, set, {
       ...question,
       operation: { ...operation, mayDeleteFirst: true },
-      message: (where) =>
-        vscode.l10n.t('No room for both copies. Restore StatefulSet {0} in {1}?', set.name, where),
+      message: (where) => vscode.l10n.t('No room for both copies. Restore {0} in {1}?', set.name, where),
       action: actionFor(vscode.l10n.t('Delete Data First')),
     });
   };

@@ -5,8 +5,8 @@ import {
   dialogTitle,
   fittingLines,
   describePlace,
-  summarizePlan,
 } from '../../../../src/plans/dialog/dialogText.ts';
+import { summarizePlan } from '../../../../src/plans/dialog/planText.ts';
 import { planWith, podObject, risk } from '../../operations/support.ts';
 import { describeRisks } from '../../../../src/plans/dialog/riskTypes.ts';
 import { describeChanges } from '../../../../src/plans/model/changeText.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { dialogText } from '../../../../src/plans/dialog/dialogText.ts';
-import { kindsText } from '../../../../src/plans/dialog/effectsText.ts';
+import { kindsText } from '../../../../src/plans/model/kindsText.ts';
 import { apiWithSet, editing, ownedBy } from '../fakeApi.ts';
 
 test('names the change of a second fix once, while the first one is unfinished', async () => {

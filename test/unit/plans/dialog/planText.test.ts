@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { namesText, shortChangeText } from '../../../../src/plans/model/changeText.ts';
 import { dialogText } from '../../../../src/plans/dialog/dialogText.ts';
 import { planText } from '../../../../src/plans/dialog/planText.ts';
-import { summarizePlan } from '../../../../src/plans/dialog/dialogText.ts';
+import { summarizePlan } from '../../../../src/plans/dialog/planText.ts';
 import { item, patch, predicted, remove, statefulSet, templateWith } from '../support.ts';
 
 test('lists consecutive ordinals as ranges, and counts the names that it omits', () => {

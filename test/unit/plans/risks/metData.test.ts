@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Operation } from '../../../../src/operations/operation.ts';
-import { dialogText, isDangerous, isRoutine } from '../../../../src/plans/dialog/dialogText.ts';
+import { dialogText, isRoutine } from '../../../../src/plans/dialog/dialogText.ts';
+import { isDangerous } from '../../../../src/plans/dialog/outcomes.ts';
 import { merged } from '../../../../src/plans/model/mergePatch.ts';
 import type { Plan } from '../../../../src/plans/plan.ts';
 import {

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { riskTypes } from '../src/plans/dialog/riskTypes.ts';
 
 function lossText(losesData: unknown): string {
-  if (typeof losesData !== 'boolean') return 'varies';
+  if (typeof losesData === 'function') return 'varies';
   return losesData ? 'yes' : 'no';
 }
 
@@ -17,7 +17,7 @@ export function risksPage(): string {
 
 # Risks
 
-These are the risks that a [plan](plans.md) can have. A dialog shows those to data first, then those to availability.
+These are the risks that a [plan](plans.md) can have. A dialog shows the [worst outcome](plans.md#the-dialog) first.
 
 | Code | Level | May lose data | Meaning |
 |---|---|---|---|

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../base/errors.ts';
 import { readOnlyError } from '../kube/api/api.ts';
 import { repeating } from '../kube/api/failedReads.ts';
-import { findRefusal } from '../plans/dialog/planFacts.ts';
+import { findRefusal } from '../plans/planFacts.ts';
 import { isClaim } from '../plans/model/item.ts';
 import { stepObjects } from '../plans/model/refs.ts';
 import type { RunResult } from '../plans/plan.ts';

@@ -3,7 +3,7 @@ import type { Cluster } from '../../dev/cluster/cluster.ts';
 import { eventually } from '../../dev/lib/waiting.ts';
 import type { Client } from '../../src/kube/client.ts';
 import { parse } from '../../src/manifests/yaml/parse.ts';
-import { findRefusal } from '../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../src/plans/planFacts.ts';
 import { applying, planWith, runSteps } from '../cluster/operations/clientSupport.ts';
 import { written, type Manifest } from '../cluster/operations/deleteSupport.ts';
 

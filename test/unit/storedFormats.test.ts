@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { findRefusal } from '../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../src/plans/planFacts.ts';
 import type { RestoreStep } from '../../src/plans/steps/helpers/copySteps.ts';
 import { database, postgres, restoring, withPassword } from './operations/backup/support.ts';
 import { isHelperName } from '../../src/domain/names.ts';

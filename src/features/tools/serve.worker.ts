@@ -5,7 +5,7 @@ import { namedOperation } from '../../operations/namedOperation.ts';
 import { makePlan } from '../../operations/planners.worker.ts';
 import { isDangerous } from '../../plans/dialog/outcomes.ts';
 import { summarizePlan } from '../../plans/dialog/planText.ts';
-import { findRefusal, mayLoseData } from '../../plans/dialog/planFacts.ts';
+import { findRefusal, mayLoseData } from '../../plans/planFacts.ts';
 import { setResources } from '../../state/objects/refs.ts';
 import { selectedNamespaces } from '../../state/protocol.ts';
 import { Session } from '../../state/session/session.ts';

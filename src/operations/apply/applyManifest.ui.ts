@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { notify, showStatus } from '../../host/notify.ts';
 import { completeStep } from '../../host/walkthrough.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
-import { hasRisk, mayLoseData } from '../../plans/dialog/planFacts.ts';
+import { hasRisk, mayLoseData } from '../../plans/planFacts.ts';
 import { sentences } from '../../plans/dialog/riskType.ts';
 import { conflictError } from '../../plans/model/errors.ts';
 import { type NamedSet, stepObjects } from '../../plans/model/refs.ts';

@@ -4,7 +4,7 @@ import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
 import { generationClauses } from '../../plans/dialog/effectsText.ts';
-import { findRefusal } from '../../plans/dialog/planFacts.ts';
+import { findRefusal } from '../../plans/planFacts.ts';
 import type { DescribedRisk } from '../../plans/dialog/riskTypes.ts';
 import { LAST_APPLIED } from '../../plans/model/lastApplied.ts';
 import { merged, SERVER_METADATA } from '../../plans/model/mergePatch.ts';

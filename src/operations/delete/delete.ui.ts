@@ -6,7 +6,7 @@ import { rowsOf } from '../../host/selection.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { kindsText } from '../../plans/model/kindsText.ts';
 import { isAmong } from '../../plans/model/refs.ts';
-import { deletesData, hasRisk } from '../../plans/dialog/planFacts.ts';
+import { deletesData, hasRisk } from '../../plans/planFacts.ts';
 import { namesText } from '../../plans/model/changeText.ts';
 import { type ObjectRef, stepObjects } from '../../plans/model/refs.ts';
 import type { Plan } from '../../plans/plan.ts';

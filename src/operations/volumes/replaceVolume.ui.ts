@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { claimName, parseOrdinal, podName } from '../../domain/names.ts';
 import { selectedMembers, selectedSet } from '../../host/pickers.ts';
 import { rowOf } from '../../host/selection.ts';
-import { hasRisk } from '../../plans/dialog/planFacts.ts';
+import { hasRisk } from '../../plans/planFacts.ts';
 import { objectsText } from '../../plans/model/changeText.ts';
 import { type Named, stepObjects } from '../../plans/model/refs.ts';
 import type { ClaimTemplate } from '../../state/objects/objects.ts';

@@ -53,7 +53,6 @@ export const availabilityRiskTypes = {
   'no-ready-pod': defineRisk<Outage>({
     meaning: 'No pod of a remaining workload stays ready',
     level: 'availability',
-    losesData: false,
     message: ({ kind, set, isTemporary }) =>
       isTemporary
         ? l10n.t('{0} {1} will have no ready pod until a new one has started.', kind, set)
@@ -69,7 +68,6 @@ export const availabilityRiskTypes = {
   majority: defineRisk<Quorum>({
     meaning: 'Half or fewer of the members of a quorum system, such as ZooKeeper or etcd, stay ready',
     level: 'availability',
-    losesData: false,
     headline: ({ set, peers }) =>
       peers.length > 0 ? l10n.t('{0} may lose its quorum.', set) : l10n.t('{0} will lose its quorum.', set),
     message: (quorum) =>
@@ -85,19 +83,20 @@ export const availabilityRiskTypes = {
       kind: 'noQuorum',
       rank: Number(quorum.peers.length > 0),
       aside: l10n.t('{0} of {1} ready', quorum.ready, quorum.members),
-      reason: quorum.peers.length > 0 ? sharedQuorumText(quorum) : readyShareText(quorum),
+      reason:
+        quorum.peers.length > 0
+          ? sharedQuorumText(quorum)
+          : l10n.t('Ready pods: {0} of {1}.', quorum.ready, quorum.members),
     }),
   }),
   'half-ready': defineRisk<Quorum>({
     meaning: 'Half of the members stay ready, and another workload, such as an arbiter, may break the tie',
     level: 'availability',
-    losesData: false,
     message: sharedQuorumText,
   }),
   'separate-servers': defineRisk<{ set: string; title: string; replicas: number; isCertain: boolean }>({
     meaning: 'More replicas are separate servers with their own data, such as two PostgreSQL primaries',
     level: 'availability',
-    losesData: false,
     message: ({ set, title, replicas, isCertain }) =>
       isCertain
         ? l10n.t(
@@ -118,7 +117,6 @@ export const availabilityRiskTypes = {
   >({
     meaning: "The [system's members](systems.md#scaling) don't follow the number of replicas",
     level: 'availability',
-    losesData: false,
     message: ({ set, replicas, list, add, move, remove }) =>
       sentences(
         `${set}:`,
@@ -131,7 +129,6 @@ export const availabilityRiskTypes = {
   budget: defineRisk<{ budget: string; needed: number; ready: number }>({
     meaning: 'A PodDisruptionBudget will be violated',
     level: 'availability',
-    losesData: false,
     message: ({ budget, needed, ready }) =>
       l10n.t(
         'PodDisruptionBudget {0} will be violated. Ready pods: {1} required, {2} left.',
@@ -143,14 +140,12 @@ export const availabilityRiskTypes = {
   primary: defineRisk<Objects>({
     meaning: 'The [primary](plans.md#roles) will be deleted or re-created, while its workload stays',
     level: 'availability',
-    losesData: false,
     message: ({ objects }) =>
       l10n.t('The primary is affected: {0}. Writes can fail until there is a new one.', objectsText(objects)),
   }),
   revision: defineRisk<Objects & { changes: readonly FieldChange[]; isResumed: boolean }>({
     meaning: 'Pods get a template that was waiting for them, such as a held update',
     level: 'availability',
-    losesData: false,
     message: ({ objects, changes }) =>
       l10n.t('Re-creating {0} applies another revision: {1}.', objectsText(objects), changeText(changes)),
     outcome: ({ objects, changes, isResumed }) => ({
@@ -166,7 +161,6 @@ export const availabilityRiskTypes = {
   downgrade: defineRisk<Objects & { set: string; namespace?: string; changes: readonly FieldChange[] }>({
     meaning: 'A pod below the partition is re-created with an older revision than it has',
     level: 'availability',
-    losesData: false,
     headline: ({ objects }) => l10n.t('{0} will get an older revision.', objectsText(objects, 3)),
     message: ({ objects, changes }) =>
       l10n.t(
@@ -181,7 +175,6 @@ export const availabilityRiskTypes = {
   obstacle: defineRisk<BlockedPods>({
     meaning: "A pod won't come back, or a [new pod](plan-reference.md#new-pods) won't start",
     level: 'availability',
-    losesData: false,
     headline: (pods) => (pods.isLost && !pods.awaitsUncordon ? obstacleText(pods) : undefined),
     message: (pods) => sentences(obstacleText(pods), peerText(pods), obstacleRemedy(pods)),
     outcome: obstacleOutcome,
@@ -189,28 +182,22 @@ export const availabilityRiskTypes = {
   'ordered-return': defineRisk<Objects & { first: string }>({
     meaning: 'With OrderedReady, deleted pods return only after the lowest of them is ready',
     level: 'availability',
-    losesData: false,
     headline: ({ objects, first }) => waitingText(objectsText(objects, 3), first),
-    message: ({ objects, first }) => sentences(waitingText(objectsText(objects, 3), first), orderText(first)),
     outcome: ({ objects, first }) => ({
       kind: 'staysDown',
       names: objects.map(({ name }) => name),
       aside: l10n.t('until {0} is ready', first),
       reason: '',
-      wayOut: orderText(first),
+      wayOut: l10n.t(
+        "Pods return one at a time. If {0} can't get ready without its peers, delete only {0}.",
+        first,
+      ),
     }),
   }),
   excluded: defineRisk<{ set: string; nodes: Names }>({
     meaning: 'A node loses its pod of a DaemonSet, and is excluded from getting a new one',
     level: 'availability',
-    losesData: false,
     headline: ({ set, nodes }) => l10n.t("{0} won't come back on {1}.", set, namesText(nodes, 3)),
-    message: ({ set, nodes }) =>
-      l10n.t(
-        "{0} won't come back on {1}. Taints, or its node selector or affinity, exclude it there.",
-        set,
-        namesText(nodes, 3),
-      ),
     outcome: ({ set, nodes }) => ({
       kind: 'staysDown',
       names: [l10n.t('{0} on {1}', set, namesText(nodes, 3))],
@@ -228,7 +215,6 @@ export const availabilityRiskTypes = {
   'claim-template': defineRisk<Objects & { set: string }>({
     meaning: 'The rollout stops, because running pods lack a claim',
     level: 'availability',
-    losesData: false,
     message: ({ set, objects }) =>
       l10n.t(
         "Running pods can't get a new volume, so {0} makes no progress until you delete these pods, the lowest ordinal first: {1}.",
@@ -239,7 +225,6 @@ export const availabilityRiskTypes = {
   'host-port': defineRisk<{ set: string; port: number }>({
     meaning: "New pods can't start, because the old ones have their port",
     level: 'availability',
-    losesData: false,
     message: ({ set, port }) =>
       l10n.t(
         "The new pods of {0} can't start, because the old ones use host port {1}. Set maxSurge to 0 and maxUnavailable to 1.",
@@ -250,7 +235,6 @@ export const availabilityRiskTypes = {
   'name-taken': defineRisk<Objects & { set: string }>({
     meaning: "Pods can't be created, because others have their names",
     level: 'availability',
-    losesData: false,
     headline: ({ set }) => l10n.t("{0} can't create some of its pods.", set),
     message: ({ set, objects }) =>
       l10n.t(
@@ -262,20 +246,21 @@ export const availabilityRiskTypes = {
   'network-plugin': defineRisk<{ set: string; nodes: Names }>({
     meaning: 'A node loses the pod of its network plugin, such as Cilium, and gets no new one that works',
     level: 'availability',
-    losesData: false,
-    headline: ({ set, nodes }) => networkText(set, nodes),
-    message: ({ set, nodes }) => sentences(networkText(set, nodes), pluginText(set)),
     outcome: ({ set }) => ({
       kind: 'down',
       rank: -1,
       aside: l10n.t('the network plugin'),
-      reason: pluginText(set),
+      reason: l10n.t(
+        "Without network plugin {0}, new pods there may not start, and its routes and network policies aren't updated.",
+        set,
+      ),
     }),
+    headline: ({ set, nodes }) =>
+      l10n.t('Pods on {0} may lose their network.', namesText(nodes, 3) || l10n.t('the nodes of {0}', set)),
   }),
   'object-in-use': defineRisk<Objects & { kind: string; name: string }>({
     meaning: 'A remaining workload uses a deleted ServiceAccount, ConfigMap, Secret or governing Service',
     level: 'availability',
-    losesData: false,
     message({ kind, name, objects }) {
       const users = namesText(objects.map((user) => `${user.kind} ${user.name}`));
       return kind === 'Service'
@@ -287,7 +272,6 @@ export const availabilityRiskTypes = {
     meaning:
       "A running workload loses a role, because a binding's subjects change, or it or its role is deleted",
     level: 'availability',
-    losesData: false,
     headline: ({ objects }) =>
       objects.length > 0 ? l10n.t('A running workload loses permissions.') : undefined,
     message({ kind, name, namespace, account, objects }) {
@@ -314,7 +298,6 @@ export const availabilityRiskTypes = {
   'no-endpoints': defineRisk<Objects & { service: string; hasOthers: boolean }>({
     meaning: 'A Service stops selecting pods, because their labels or its selector change',
     level: 'availability',
-    losesData: false,
     message: ({ service, objects, hasOthers }) =>
       hasOthers
         ? l10n.t('Service {0} will no longer select {1}.', service, objectsText(objects))
@@ -329,7 +312,6 @@ export const availabilityRiskTypes = {
   'waits-for-node': defineRisk<{ nodes: Names; delaysSuccessor: boolean }>({
     meaning: 'The remaining effects are _delayed_ until a node is ready',
     level: 'availability',
-    losesData: false,
     headline: ({ delaysSuccessor }) =>
       delaysSuccessor ? l10n.t("A pod won't come back while a node isn't ready.") : undefined,
     message: ({ nodes }) =>
@@ -340,7 +322,6 @@ export const availabilityRiskTypes = {
   'waits-for-pod': defineRisk<{ pods: Names }>({
     meaning: 'The remaining effects are _delayed_ until a pod is ready',
     level: 'availability',
-    losesData: false,
     message: ({ pods }) =>
       pods.length === 1
         ? l10n.t("The change can't finish while pod {0} isn't ready.", namesText(pods))
@@ -350,13 +331,11 @@ export const availabilityRiskTypes = {
     meaning:
       "An earlier rollout is stuck. Its remaining effects are _delayed_, and don't follow from the change",
     level: 'other',
-    losesData: false,
     message: rolloutConditionText,
   }),
   finalizer: defineRisk<Objects & { finalizer: string }>({
     meaning: 'The remaining effects are _delayed_ until a finalizer is removed',
     level: 'availability',
-    losesData: false,
     message: ({ finalizer, objects }) =>
       l10n.t(
         'Finalizer {0} keeps {1} Terminating, even after a forced deletion, until its controller has cleaned up. That may delete more than is listed here.',
@@ -367,7 +346,6 @@ export const availabilityRiskTypes = {
   'resize-lost': defineRisk<Objects & { changes: readonly FieldChange[] }>({
     meaning: 'A pod was resized in place, and the re-created pod gets the resources of the template',
     level: 'availability',
-    losesData: false,
     message: ({ objects, changes }) =>
       l10n.t(
         'The in-place resize of {0} is lost: {1}. To keep it, change the template.',
@@ -377,32 +355,12 @@ export const availabilityRiskTypes = {
   }),
 };
 
-function readyShareText({ ready, members }: Quorum): string {
-  return ready === 1
-    ? l10n.t('Only 1 of {0} pods stays ready.', members)
-    : l10n.t('Only {0} of {1} pods stay ready.', ready, members);
-}
-
 function sharedQuorumText({ set, ready, members, peers }: Quorum): string {
   return sentences(
     ready === 1
       ? l10n.t('1 of {0} pods stays ready in {1}.', members, set)
       : l10n.t('{0} of {1} pods stay ready in {2}.', ready, members, set),
     l10n.t('A majority needs members elsewhere, perhaps in {0}.', namesText(peers, 3)),
-  );
-}
-
-function orderText(first: string): string {
-  return l10n.t(
-    "Pods return one at a time. If {0} can't get ready without its peers, delete only {0}.",
-    first,
-  );
-}
-
-function pluginText(set: string): string {
-  return l10n.t(
-    "Without network plugin {0}, new pods there may not start, and its routes and network policies aren't updated.",
-    set,
   );
 }
 
@@ -435,13 +393,6 @@ function rolloutConditionText({ pods, nodes }: AwaitedByRollout): string {
   return pod.name.endsWith('*')
     ? l10n.t('If the new pod on node {0} becomes ready, the rollout goes on.', pod.node ?? '')
     : l10n.t('If {0} becomes ready, the rollout goes on.', pod.name);
-}
-
-function networkText(set: string, nodes: Names): string {
-  return l10n.t(
-    'Pods on {0} may lose their network.',
-    namesText(nodes, 3) || l10n.t('the nodes of {0}', set),
-  );
 }
 
 function waitingText(pods: string, awaited: string): string {

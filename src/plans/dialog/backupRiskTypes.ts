@@ -32,16 +32,17 @@ export const backupRiskTypes = {
   'must-be-suspended': defineRisk<{ set: string; starters: Names }>({
     meaning: 'Argo CD, Flux or KEDA could start the pods during a backup or restore',
     level: 'availability',
-    losesData: false,
     headline: ({ starters }) => l10n.t('{0} must be suspended.', namesText(starters, 2)),
-    message: ({ set, starters }) =>
-      sentences(l10n.t('{0} must be suspended.', namesText(starters, 2)), suspensionText(set)),
-    outcome: ({ set }) => ({ reason: suspensionText(set) }),
+    outcome: ({ set }) => ({
+      reason: l10n.t(
+        "Kube Sets can't check the suspension. Without it, {0} may start halfway through the copy.",
+        set,
+      ),
+    }),
   }),
   'scales-from-zero': defineRisk<{ set: string; name: string }>({
     meaning: 'An autoscaler with `minReplicas: 0` could start the pods during a backup or restore',
     level: 'availability',
-    losesData: false,
     message: ({ set, name }) =>
       l10n.t(
         'Set minReplicas of HorizontalPodAutoscaler {0} to 1 first, or {1} may start halfway through the copy.',
@@ -52,7 +53,6 @@ export const backupRiskTypes = {
   'claim-shared': defineRisk<{ user: string; claims: Names }>({
     meaning: 'Another workload could start a pod with a claim during a backup or restore',
     level: 'availability',
-    losesData: false,
     message: ({ user, claims }) =>
       l10n.t('{0} also mounts {1}, so keep it from running meanwhile.', user, namesText(claims, 2)),
   }),
@@ -88,7 +88,6 @@ export const backupRiskTypes = {
   }>({
     meaning: 'Whether a backup has the password of its data',
     level: 'availability',
-    losesData: false,
     message({ contents, isFromSecret }) {
       if (contents === 'saved')
         return sentences(
@@ -147,13 +146,6 @@ export const backupRiskTypes = {
       ),
   }),
 };
-
-function suspensionText(set: string): string {
-  return l10n.t(
-    "Kube Sets can't check the suspension. Without it, {0} may start halfway through the copy.",
-    set,
-  );
-}
 
 export function limitText({ limit, title, set, others }: SystemLimit): string {
   switch (limit) {

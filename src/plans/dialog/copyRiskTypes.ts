@@ -26,7 +26,6 @@ export const copyRiskTypes = {
   'stopped-meanwhile': defineRisk<Stop>({
     meaning: '[_Back Up_ and _Restore_](backups.md) stop a StatefulSet, and then give it its count again',
     level: 'availability',
-    losesData: false,
     message({ set, replicas, isRunning }) {
       if (replicas === 0) return l10n.t('{0} is stopped, and stays so.', set);
       if (isRunning) return l10n.t('{0} will be stopped meanwhile.', set);
@@ -46,22 +45,19 @@ export const copyRiskTypes = {
     level: 'data',
     losesData: true,
     headline: () => l10n.t('The present data will be lost.'),
-    message: ({ objects, origin, images, createdAt, bytes, wasKilled }) =>
-      sentences(
-        l10n.t(
-          'The data in {0} is replaced with the backup of {1} in {2} (namespace {3}): {4}.',
-          objects.length > 1 ? l10n.t('its {0} claims', objects.length) : objectsText(objects, 1),
-          origin.name,
-          origin.context,
-          origin.namespace,
-          [...images.slice(0, 2), dateText(createdAt), sizeText(bytes)].join(', '),
-        ),
-        killedText({ wasKilled }),
-      ),
-    outcome: (risk) => ({
+    outcome: ({ objects, origin: { name, context, namespace }, images, createdAt, bytes, wasKilled }) => ({
       kind: 'dataLost',
       rank: -1,
-      reason: sentences(backupText(risk), killedText(risk)),
+      reason: sentences(
+        l10n.t(
+          'The data in {0} is replaced with the backup of {1} in {2}: {3}.',
+          objects.length > 1 ? l10n.t('its {0} claims', objects.length) : objectsText(objects, 1),
+          name,
+          `${context}/${namespace}`,
+          [...images.slice(0, 2), dateText(createdAt), sizeText(bytes)].join(', '),
+        ),
+        wasKilled && l10n.t('A pod was killed before that backup, so it may have to recover.'),
+      ),
     }),
   }),
   'deleted-first': defineRisk({
@@ -90,20 +86,17 @@ export const copyRiskTypes = {
   'restore-undone': defineRisk<{ set: string }>({
     meaning: 'An interrupted restore goes back',
     level: 'availability',
-    losesData: false,
     message: ({ set }) => l10n.t('{0} gets its data from before the restore.', set),
     outcome: () => ({ kind: 'note' }),
   }),
   'restore-finished': defineRisk<{ set: string }>({
     meaning: 'An interrupted restore has already swapped all claims',
     level: 'note',
-    losesData: false,
     message: ({ set }) => l10n.t("{0} already has the backup's data. This deletes its old files.", set),
   }),
   'mounted-folders': defineRisk<{ folders: Names }>({
     meaning: '_Back Up_ saves only the folders that a StatefulSet mounts with `subPath`',
     level: 'note',
-    losesData: false,
     message: ({ folders }) =>
       l10n.t(
         'The backup has only what the pods mount: {0}. Other folders on the volume are left out.',
@@ -113,20 +106,10 @@ export const copyRiskTypes = {
   'skipped-folders': defineRisk<{ folders: Names }>({
     meaning: "_Restore_ skips the folders of a backup that the StatefulSet doesn't mount",
     level: 'availability',
-    losesData: false,
     message: ({ folders }) =>
       l10n.t("Not restored, because it isn't this StatefulSet's data: {0}.", namesText(folders, 5)),
   }),
 };
-
-function backupText({ origin: { name, context, namespace }, images, createdAt, bytes }: Replacement): string {
-  const facts = [...images.slice(0, 2), dateText(createdAt), sizeText(bytes)].join(', ');
-  return l10n.t('The backup is of {0} in {1}: {2}.', name, `${context}/${namespace}`, facts);
-}
-
-function killedText({ wasKilled }: Pick<Replacement, 'wasKilled'>): string {
-  return wasKilled ? l10n.t('A pod was killed before that backup, so it may have to recover.') : '';
-}
 
 /** Returns a text such as `2027-01-09 08:30 UTC (3h ago)`. */
 function dateText(date: string): string {

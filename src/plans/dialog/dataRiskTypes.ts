@@ -226,7 +226,6 @@ export const dataRiskTypes = {
   'password-empty': defineRisk<{ namespace: string | undefined; name: string; key: string }>({
     meaning: 'A key that _Apply Manifest_ would [generate](manifests.md#passwords) exists, but is empty',
     level: 'other',
-    losesData: false,
     headline: () => l10n.t('A password is empty.'),
     message: ({ name, key }) =>
       l10n.t(

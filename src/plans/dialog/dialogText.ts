@@ -8,7 +8,7 @@ import { effectLines, type Known } from './effectsText.ts';
 import { extrasText } from './extrasText.ts';
 import { compareKinds, labeled, type OutcomeKind, traitsOf } from './outcomeKinds.ts';
 import { findOutcomes, isAlarming, isGrave, type Outcome } from './outcomes.ts';
-import { commonNamespace, podsReturn } from './planFacts.ts';
+import { commonNamespace, podsReturn } from '../planFacts.ts';
 import { sentences } from './riskType.ts';
 
 // A native dialog doesn't scroll. Lengths are in characters.

@@ -27,9 +27,7 @@ export const drainRiskTypes = {
   'drain-blocked': defineRisk<Objects & DrainBlocker>({
     meaning: "A [drain](drains.md) can't finish, for example because of a PodDisruptionBudget",
     level: 'availability',
-    losesData: false,
     headline: blockedHeadline,
-    message: (blocker) => sentences(blockedHeadline(blocker), blockerText(blocker), unblockingText(blocker)),
     outcome: (blocker) => ({
       kind: 'blocked',
       rank: Number('unless' in blocker && blocker.unless !== undefined),
@@ -43,7 +41,6 @@ export const drainRiskTypes = {
   'drain-force': defineRisk<Objects>({
     meaning: 'A drain evicts pods without a controller, or whose DaemonSet is gone. kubectl needs `--force`',
     level: 'availability',
-    losesData: false,
     headline: ({ objects: { length } }) =>
       length === 1 ? l10n.t("A pod won't come back.") : l10n.t("{0} pods won't come back.", length),
     message: ({ objects }) =>
@@ -58,28 +55,23 @@ export const drainRiskTypes = {
   'drain-fails-job': defineRisk<Objects>({
     meaning: 'A drain evicts the pod of a Job that has no retry left',
     level: 'availability',
-    losesData: false,
     headline: ({ objects }) => l10n.t('Job {0} will fail.', objectsText(objects, 3)),
-    message: ({ objects }) =>
-      sentences(l10n.t('Job {0} will fail.', objectsText(objects, 3)), noRetryText(), jobWayOut()),
     outcome: ({ objects }) => ({
       kind: 'staysDown',
       names: objects.map(({ name }) => `Job ${name}`),
       aside: l10n.t('fails'),
-      reason: noRetryText(),
-      wayOut: jobWayOut(),
+      reason: l10n.t("An eviction counts as a failure, and it won't be retried."),
+      wayOut: l10n.t('Wait until the Job is done.'),
     }),
   }),
   'drain-restarts-job': defineRisk<Objects>({
     meaning: 'A drain evicts the pod of a Job, which starts it again',
     level: 'other',
-    losesData: false,
     message: ({ objects }) => l10n.t('Interrupted Jobs: {0}.', objectsText(objects, 3)),
   }),
   'drain-outage': defineRisk<{ names: Names; isLasting: boolean }>({
     meaning: 'A drain evicts all ready pods of a Deployment',
     level: 'availability',
-    losesData: false,
     message: ({ names, isLasting }) =>
       isLasting
         ? l10n.t('No pod of {0} will be ready.', namesText(names, 3))
@@ -91,7 +83,6 @@ export const drainRiskTypes = {
   'drain-empty-dir': defineRisk<Objects<{ volumes?: Names }>>({
     meaning: 'A drain evicts pods with `emptyDir` volumes. kubectl needs `--delete-emptydir-data`',
     level: 'detail',
-    losesData: false,
     message({ objects }) {
       const pods = objects.map((pod) => `${qualifiedName(pod)} (${pod.volumes?.join(', ')})`);
       return l10n.t('The files in these emptyDir volumes will be lost: {0}.', namesText(pods, Infinity));
@@ -100,14 +91,10 @@ export const drainRiskTypes = {
   'eviction-blocked': defineRisk<Objects & { problem: string }>({
     meaning: "A drain leaves a pod on the node, because its DaemonSet can't be read",
     level: 'availability',
-    losesData: false,
     message: ({ objects, problem }) =>
       l10n.t("{0} can't be evicted now: {1}", objectsText(objects, undefined, true), problem),
   }),
 };
-
-const noRetryText = (): string => l10n.t("An eviction counts as a failure, and it won't be retried.");
-const jobWayOut = (): string => l10n.t('Wait until the Job is done.');
 
 function unblockingText(blocker: Objects & DrainBlocker): string | undefined {
   if (blocker.type !== 'budget' || !blocker.isUnhealthy) return undefined;
@@ -167,7 +154,7 @@ function budgetText(
 ): string {
   const names = namesText(awaited, 3);
   if (isUnhealthy)
-    return l10n.t('PodDisruptionBudget {0} keeps {1} on the node, although not ready.', budget, pods);
+    return l10n.t("PodDisruptionBudget {0} also protects pods that aren't ready: {1}.", budget, pods);
   if (awaited.length === 0)
     return l10n.t("PodDisruptionBudget {0} doesn't allow the eviction of {1}.", budget, pods);
   return isDeadlock

@@ -16,7 +16,7 @@ import type { Extra } from './extrasText.ts';
 import { newSetsText } from './metDataText.ts';
 import { compareKinds } from './outcomeKinds.ts';
 import { type Outcome, workloadKey, workloadsOf } from './outcomes.ts';
-import { hasRisk, isAdmitted, isDerived, isReturnChecked } from './planFacts.ts';
+import { hasRisk, isAdmitted, isDerived, isReturnChecked } from '../planFacts.ts';
 import { sentences } from './riskType.ts';
 
 type Named = Pick<ObjectRef, 'kind' | 'name'>;
@@ -67,13 +67,12 @@ export function effectLines(plan: Plan, outcomes: readonly Outcome[], known: Kno
     (action) => textOf(withAction(action, 'change'), action === 'create'),
   );
   const reused = objectsText(plan.reusedClaims ?? [], MAX_NAMES);
-  const keeping = kept && l10n.t('Keeps {0}.', kept);
-  const deletion = deletionText(deleted, asked);
   return [
     selectionText(selected),
-    deletion && sentences(deletion, keeping),
+    deletionText(deleted, asked),
     changesText(plan, shown.filter(isChange), known, textOf),
-    sentences(restartText(plan, withAction('recreate'), outcomes), !deletion && keeping),
+    restartText(plan, withAction('recreate'), outcomes),
+    kept && l10n.t('Keeps {0}.', kept),
     sentences(
       created && l10n.t('Creates {0}.', created),
       reused && l10n.t('The earlier data in {0} is used again.', reused),
@@ -155,7 +154,8 @@ function changesText(
 /** Says which pods restart, and how many stay ready unless an outcome does. */
 function restartText(plan: Plan, pods: readonly DescribedEffect[], outcomes: readonly Outcome[]): string {
   const [first, second] = pods;
-  if (!first || hasRisk(plan, 'stopped-meanwhile')) return '';
+  const replaced = plan.extras.find(({ type }) => type === 'replacePods')?.names ?? [];
+  if (pods.every(({ name }) => replaced.includes(name)) || hasRisk(plan, 'stopped-meanwhile')) return '';
   const list = kindsText(pods, { maxNames: MAX_NAMES, maxLength: MAX_LIST_LENGTH });
   if (!isReturnChecked(plan)) return l10n.t('Deletes {0} for re-creation.', list);
   const workloads = workloadsOf(plan, pods);
@@ -178,14 +178,16 @@ function restartText(plan: Plan, pods: readonly DescribedEffect[], outcomes: rea
   let text = l10n.t('Re-creates {0}.', list);
   if (takesTurns)
     text =
-      first.node === undefined
+      first?.node === undefined
         ? l10n.t('{0} pods restart one at a time.', pods.length)
         : l10n.t('{0} pods restart one node at a time.', pods.length);
   return sentences(text, !isStated && readyText(fewest));
 }
 
 export function readyText(fewest: number): string {
-  return fewest === 1 ? l10n.t('At least 1 stays ready.') : l10n.t('At least {0} stay ready.', fewest);
+  return fewest === 1
+    ? l10n.t('At least 1 pod stays ready.')
+    : l10n.t('At least {0} pods stay ready.', fewest);
 }
 
 /** Counts the sets that lose a ready pod, and have nothing worse than a pod that waits. */
@@ -252,12 +254,9 @@ function shownEffects(plan: Plan): readonly DescribedEffect[] {
     effect.action !== 'create' || written.has(nameKey(effect)) || isAdmitted(plan);
   const happensAnyway = ({ kind, cause, uid, condition }: DescribedEffect): boolean =>
     !named.has(uid) && (condition === 'rollout' || (kind === 'Pod' && cause === 'terminating'));
-  const replaced = extras.find(({ type }) => type === 'replacePods')?.names ?? [];
-  const replacesOnlyThese = effects.every(({ kind, name }) => kind !== 'Pod' || replaced.includes(name));
   return effects
     .filter((effect) => !happensAnyway(effect) && !generated.has(nameKey(effect)))
     .filter((effect) => !isDerived(effect) && effect.cause !== 'reclaim')
-    .filter(({ kind, action }) => !replacesOnlyThese || kind !== 'Pod' || action !== 'recreate')
     .filter(({ uid, namespace = '' }) => named.has(uid) || !emptied.has(namespace))
     .filter((effect) => isCertain(effect) && !isInRisk(effect) && !isInExtra(effect));
 }

@@ -41,9 +41,9 @@ export function extrasText(extras: readonly Extra[], podsReturn: boolean): strin
   const clauses = Object.entries(texts).flatMap(([wanted, textOf]) =>
     extras
       .filter(({ type }) => type === wanted)
-      .map(({ names }) => textOf(namesText(names, MAX_NAMES, 3), names.length === 1, podsReturn)),
+      .map(({ names }) => textOf(namesText(names, MAX_NAMES), names.length === 1, podsReturn)),
   );
-  return clauses.length > 0 ? l10n.t('Also: {0}.', clauses.join('; ')) : '';
+  return clauses.length > 0 ? l10n.t('Also {0}.', clauses.join('; ')) : '';
 }
 
 /** Returns the label of the gravest extra, or `action`. Pods don't count: every rollout replaces them. */

@@ -53,17 +53,12 @@ export const metDataRiskTypes = {
       "The data of a known system meets an [image that isn't known to read it](systems.md#what-is-safe)",
     level: 'data',
     losesData: true,
-    headline: (image) =>
-      image.change.type === 'version' && image.change.isUpgrade && image.upgradeTool && !image.isBackup
-        ? l10n.t("{0} {1} can't read the data of {2}.", image.title, image.change.to, image.set)
-        : imageHeadline(image),
-    message: (image) => sentences(imageHeadline(image), imageAdvice(image)),
-    outcome: (image) => ({ reason: '', wayOut: imageAdvice(image) }),
+    headline: imageHeadline,
+    outcome: (image) => ({ reason: versionText(image), wayOut: imageAdvice(image) }),
   }),
   'unchecked-version': defineRisk<Server>({
     meaning: "It is unknown which version of a system has written a pod's data",
     level: 'note',
-    losesData: false,
     message: ({ set, title, isBackup }) =>
       isBackup
         ? l10n.t("Couldn't check which version of {0} wrote the backup.", title)
@@ -75,9 +70,10 @@ export const metDataRiskTypes = {
     level: ({ isChanged }) => (isChanged ? 'data' : 'note'),
     losesData: ({ isChanged }) => isChanged,
     headline: settingHeadline,
-    message: (setting) => sentences(settingHeadline(setting), settingAdvice(setting)),
     outcome: (setting) =>
-      setting.isChanged ? { reason: '', wayOut: settingAdvice(setting) } : { kind: 'unchecked' },
+      setting.isChanged
+        ? { reason: '', wayOut: settingAdvice(setting) }
+        : { kind: 'unchecked', reason: settingAdvice(setting) },
   }),
   'first-password': defineRisk<NewPassword>({
     meaning: 'A password that a system reads only at its first start meets existing data',
@@ -104,8 +100,6 @@ export const metDataRiskTypes = {
     level: 'data',
     losesData: true,
     headline: ({ set }) => l10n.t('{0} starts without the existing data.', set),
-    message: (risk) =>
-      sentences(l10n.t('{0} starts without the existing data.', risk.set), newNameText(risk)),
     outcome: (risk) => ({ reason: newNameText(risk) }),
   }),
   'earlier-volume': defineRisk<EarlierVolumes>({
@@ -138,15 +132,23 @@ function imageHeadline({ set, title, reader, change, isBackup, upgradeTool }: Ne
       : l10n.t('{0} may not read the backup.', shortImage(reader));
   }
   if (change.type === 'version') {
-    return change.isUpgrade
-      ? l10n.t('This upgrades {0} from {1} {2} to {3}.', set, title, change.from, change.to)
-      : l10n.t('This downgrades {0} from {1} {2} to {3}.', set, title, change.from, change.to);
+    if (!change.isUpgrade) return l10n.t('{0} {1} may not read the data of {2}.', title, change.to, set);
+    return upgradeTool === undefined
+      ? l10n.t('The upgrade of {0} may be irreversible.', set)
+      : l10n.t("{0} {1} can't use the existing data of {2}.", title, change.to, set);
   }
   if (change.type !== 'hiddenVersion')
     return l10n.t('{0} may not read the data of {1}.', shortImage(reader), set);
   return change.to === undefined
     ? l10n.t('This may change the {0} version of {1}.', title, set)
     : l10n.t('This may downgrade {0} to {1} {2}.', set, title, change.to);
+}
+
+function versionText({ set, title, change, isBackup }: NewImage): string {
+  if (isBackup || change.type !== 'version') return '';
+  return change.isUpgrade
+    ? l10n.t('This upgrades {0} from {1} {2} to {3}.', set, title, change.from, change.to)
+    : l10n.t('This downgrades {0} from {1} {2} to {3}.', set, title, change.from, change.to);
 }
 
 /** Leaves out the registry, and most of a digest. */
@@ -188,17 +190,11 @@ function imageAdvice(image: NewImage): string {
 
 function versionAdvice(
   { title, upgradeTool, suggestsHold }: NewImage,
-  { from, to, isUpgrade }: ImageDifference & { readonly type: 'version' },
+  { from, isUpgrade }: ImageDifference & { readonly type: 'version' },
 ): string {
-  if (!isUpgrade)
-    return l10n.t('{0} {1} may not read the data if {2} has changed it. Back it up first.', title, to, from);
+  if (!isUpgrade) return l10n.t('Back it up first, because {0} {1} may have changed it.', title, from);
   if (upgradeTool !== undefined)
-    return l10n.t(
-      "{0} {1} can't use the existing data: a new major version needs a dump or {2}. Back up the data first.",
-      title,
-      to,
-      upgradeTool,
-    );
+    return l10n.t('A new major version needs a dump or {0}. Back up the data first.', upgradeTool);
   return sentences(
     l10n.t('Back up the data first, because {0} {1} may not read it afterward.', title, from),
     suggestsHold && l10n.t('To try one pod as a canary, use Hold Rollout before this change.'),

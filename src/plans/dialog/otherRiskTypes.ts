@@ -28,7 +28,6 @@ export const otherRiskTypes = {
   autoscaler: defineRisk<{ name: string; isKeda: boolean }>({
     meaning: 'An autoscaler may revert the number of replicas',
     level: 'other',
-    losesData: false,
     message: ({ name, isKeda }) =>
       isKeda
         ? l10n.t(
@@ -43,7 +42,6 @@ export const otherRiskTypes = {
   'pod-security-relaxed': defineRisk<{ namespace: string }>({
     meaning: 'An existing namespace may get a less strict Pod Security level',
     level: 'other',
-    losesData: false,
     headline: ({ namespace }) => l10n.t('This may relax Pod Security in {0}.', namespace),
     message: ({ namespace }) =>
       l10n.t(
@@ -55,7 +53,6 @@ export const otherRiskTypes = {
     meaning:
       "_Scale_ to 0 can't note the count, because of a missing permission, admission or a failed request",
     level: 'other',
-    losesData: false,
     message: ({ name, replicas }) =>
       l10n.t(
         "Remember the count of {0}, which is {1}: Kube Sets can't note it in an annotation.",
@@ -66,14 +63,12 @@ export const otherRiskTypes = {
   'namespace-kept': defineRisk<{ name: string; reason: ReasonToKeep }>({
     meaning: 'A deletion leaves out a Namespace of the files',
     level: 'other',
-    losesData: false,
     message: ({ name, reason }) => keptNamespaceText(name, reason),
     outcome: () => ({ rank: -1 }),
   }),
   'secret-owned': defineRisk<{ name: string; owner: string; keys: Names }>({
     meaning: 'A Secret lacks keys that would be generated, but belongs to an operator or another tool',
     level: 'other',
-    losesData: false,
     message: ({ name, owner, keys }) =>
       l10n.t(
         "Secret {0} belongs to {1}, so its missing keys aren't generated: {2}.",
@@ -85,7 +80,6 @@ export const otherRiskTypes = {
   'network-pause': defineRisk<{ set: string }>({
     meaning: 'A ready pod of a network plugin is replaced',
     level: 'other',
-    losesData: false,
     message: ({ set }) =>
       l10n.t(
         'While network plugin {0} is down on a node, new pods there may have to wait. Running pods usually keep their network.',
@@ -95,20 +89,17 @@ export const otherRiskTypes = {
   'in-progress': defineRisk<{ set: string }>({
     meaning: 'A rollout is in progress, and the effects include the rest of it',
     level: 'other',
-    losesData: false,
     message: ({ set }) => l10n.t('A rollout of {0} is in progress. The plan includes the rest of it.', set),
   }),
   'not-applied': defineRisk<{ label: string }>({
     meaning: 'An object of the manifest is being deleted, and is skipped',
     level: 'other',
-    losesData: false,
     headline: () => l10n.t('Not all objects are applied.'),
     message: ({ label }) => l10n.t('{0} is being deleted. Apply the manifest again when it is gone.', label),
   }),
   'not-updated': defineRisk<Objects & { set: string; partition?: number }>({
     meaning: 'A partition or the strategy `OnDelete` leaves pods as they are',
     level: 'other',
-    losesData: false,
     message: ({ set, partition, objects }) =>
       partition === undefined
         ? l10n.t('The update strategy of {0} is OnDelete: each pod is updated only after you delete it.', set)
@@ -117,14 +108,12 @@ export const otherRiskTypes = {
   'hold-stays': defineRisk<{ set: string }>({
     meaning: 'A rollback leaves the partition as it is',
     level: 'other',
-    losesData: false,
     message: ({ set }) =>
       l10n.t('{0} stays on hold, also for its next change. Continue Rollout ends the hold.', set),
   }),
   'config-in-use': defineRisk<Objects & { missing: readonly string[] }>({
     meaning: 'Workloads use the edited ConfigMap',
     level: 'other',
-    losesData: false,
     headline: ({ missing: [key] }) => key && l10n.t('New pods can\'t start without the key "{0}".', key),
     message: ({ objects }) =>
       l10n.t('Used by {0}.', namesText(objects.map(({ kind, name }) => `${kind} ${name}`))),
@@ -132,7 +121,6 @@ export const otherRiskTypes = {
   'credentials-deleted': defineRisk<Objects>({
     meaning: 'A workload is deleted with a Secret that it uses, but its claims stay',
     level: 'other',
-    losesData: false,
     message: ({ objects }) =>
       objects.length === 1
         ? l10n.t('Keep a copy of Secret {0}: you may need it to access the data again.', objectsText(objects))
@@ -145,7 +133,6 @@ export const otherRiskTypes = {
   'stale-environment': defineRisk<Objects & { kind: string; name: string }>({
     meaning: 'Pods keep the old values of a ConfigMap or Secret until they restart',
     level: 'other',
-    losesData: false,
     message: ({ objects, kind, name }) =>
       l10n.t(
         'The pods of {0} keep the old values of {1} {2} until you restart them.',
@@ -168,7 +155,6 @@ export const otherRiskTypes = {
   warning: defineRisk<{ warning: string }>({
     meaning: 'The server has sent a warning',
     level: 'other',
-    losesData: false,
     message: ({ warning }) => l10n.t('Warning from the server: {0}', warning),
   }),
   unchecked: defineRisk<Unknown>({

@@ -15,13 +15,13 @@ export interface KindOfOutcome {
 export const outcomeKinds = {
   dataLost: {
     word: () => l10n.t('Data lost'),
-    title: (names) => (names ? l10n.t('Data of {0} will be lost.', names) : l10n.t('Data will be lost.')),
+    title: (names) => (names ? l10n.t('{0} will lose data.', names) : l10n.t('Data will be lost.')),
     alarms: true,
     sentences: 2,
   },
   dataAtRisk: {
     word: () => l10n.t('Data at risk'),
-    title: (names) => (names ? l10n.t('Data of {0} is at risk.', names) : l10n.t('Data is at risk.')),
+    title: (names) => (names ? l10n.t('The data of {0} is at risk.', names) : l10n.t('Data is at risk.')),
     alarms: true,
     sentences: 4,
   },
@@ -34,7 +34,7 @@ export const outcomeKinds = {
   noQuorum: { word: () => l10n.t('No quorum'), alarms: true },
   filesLost: {
     word: () => l10n.t('Files lost'),
-    title: (names) => l10n.t('Files of {0} will be lost.', names),
+    title: (names) => l10n.t('{0} will lose files.', names),
     alarms: true,
   },
   staysDown: { word: () => l10n.t("Won't return"), alarms: true },

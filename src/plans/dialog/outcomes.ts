@@ -6,7 +6,7 @@ import type { ObjectRef } from '../model/refs.ts';
 import type { Workload } from '../model/workloads.ts';
 import type { Doubt, Drain, Plan } from '../plan.ts';
 import { compareKinds, type OutcomeKind, traitsOf } from './outcomeKinds.ts';
-import { hasRisk } from './planFacts.ts';
+import { hasRisk } from '../planFacts.ts';
 import { type Names, type RiskLevel, sentences, type Wording } from './riskType.ts';
 import type { DescribedRisk } from './riskTypes.ts';
 

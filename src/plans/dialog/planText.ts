@@ -13,7 +13,7 @@ import { extrasText } from './extrasText.ts';
 import { newSetLines } from './metDataText.ts';
 import { compareKinds, labeled, type OutcomeKind } from './outcomeKinds.ts';
 import { findOutcomes, type Outcome, workloadKey, workloadsOf } from './outcomes.ts';
-import { podsReturn } from './planFacts.ts';
+import { podsReturn } from '../planFacts.ts';
 
 type Section = readonly [title: string, lines: readonly string[]];
 

@@ -10,18 +10,23 @@ export const riskLevels = ['refusal', 'data', 'availability', 'other', 'note', '
 export type RiskLevel = (typeof riskLevels)[number];
 
 /** How one kind of risk is shown. Its values leave the worker, so they must have no credentials. */
-export interface RiskType<Values> {
+export type RiskType<Values> = Severity<Values> & {
   /** For docs/risks.md. */
   readonly meaning: string;
-  readonly level: RiskLevel | ((values: Values) => RiskLevel);
-  /** True if data will or may be lost, or become unreadable. `plan` then exits with 1. */
-  readonly losesData: boolean | ((values: Values) => boolean);
   /** The consequence, for the title. Enter never confirms a risk that has one, or any risk to data. */
   headline?(values: Values): string | undefined;
-  /** Everything about the risk, for Show Plan, scripts and agents. */
-  message(values: Values): string;
   outcome?(values: Values): Wording;
-}
+  /** For Show Plan, scripts and agents. The default is the headline, the reason and the way out. */
+  message?(values: Values): string;
+};
+
+/** A risk that can be one to data must say whether data will or may be lost. `plan` then exits with 1. */
+type Severity<Values> =
+  | { readonly level: Exclude<RiskLevel, 'data'>; readonly losesData?: (values: Values) => boolean }
+  | {
+      readonly level: 'data' | ((values: Values) => RiskLevel);
+      readonly losesData: boolean | ((values: Values) => boolean);
+    };
 
 /** A risk as the dialog has it. */
 export interface Wording {

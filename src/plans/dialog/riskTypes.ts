@@ -9,7 +9,14 @@ import { drainRiskTypes } from './drainRiskTypes.ts';
 import { managerRiskTypes } from './managerRiskTypes.ts';
 import { metDataRiskTypes } from './metDataRiskTypes.ts';
 import { otherRiskTypes } from './otherRiskTypes.ts';
-import { type Objects, type RiskLevel, riskLevels, type RiskType, type Wording } from './riskType.ts';
+import {
+  type Objects,
+  type RiskLevel,
+  riskLevels,
+  type RiskType,
+  sentences,
+  type Wording,
+} from './riskType.ts';
 import { stepRiskTypes } from './stepRiskTypes.ts';
 import { unfinishedRiskTypes } from './unfinishedRiskTypes.ts';
 
@@ -31,7 +38,7 @@ export type RiskCode = keyof typeof riskTypes;
 
 /** A code with its values. Only the table has texts. */
 export type RiskOf<Code extends RiskCode> = Code extends unknown
-  ? { readonly code: Code } & Parameters<(typeof riskTypes)[Code]['message']>[0]
+  ? { readonly code: Code } & Parameters<NonNullable<(typeof riskTypes)[Code]['message']>>[0]
   : never;
 
 export type RefusalCode =
@@ -94,9 +101,10 @@ export function describeRisk(risk: Risk): DescribedRisk {
   if (isRefusal(values)) return { ...values, losesData: false };
   const type = typeOf(values.code);
   const all = { ...risk };
-  const losesData = typeof type.losesData === 'boolean' ? type.losesData : type.losesData(all);
-  const texts = { headline: type.headline?.(all), message: type.message(all), outcome: type.outcome?.(all) };
-  const described = { ...values, level: levelOf(risk), losesData, ...texts };
+  const losesData = typeof type.losesData === 'function' ? type.losesData(all) : type.losesData === true;
+  const [headline, outcome] = [type.headline?.(all), type.outcome?.(all)];
+  const message = type.message?.(all) ?? sentences(headline, outcome?.reason, outcome?.wayOut);
+  const described = { ...values, level: levelOf(risk), losesData, headline, message, outcome };
   return { ...described, ...(risk.condition && asConditional(described)) };
 }
 

@@ -48,19 +48,16 @@ export const stepRiskTypes = {
   lint: defineRisk<{ finding: string }>({
     meaning: "A manifest can't work",
     level: 'availability',
-    losesData: false,
     message: ({ finding }) => finding,
   }),
   'only-recorded': defineRisk({
     meaning: '_Apply Manifest_ writes only the annotation `last-applied-configuration`',
     level: 'other',
-    losesData: false,
     message: () => l10n.t("Applying would change nothing but kubectl's record of the last applied manifest."),
   }),
   immutable: defineRisk<ImmutableChange>({
     meaning: 'A StatefulSet is re-created',
     level: 'other',
-    losesData: false,
     message: (change) =>
       sentences(
         l10n.t(
@@ -79,7 +76,6 @@ export const stepRiskTypes = {
   'dns-names': defineRisk<{ from: string; to: string | undefined }>({
     meaning: 'A new `serviceName` changes the DNS names of the pods',
     level: 'availability',
-    losesData: false,
     message: ({ from, to }) =>
       to === undefined
         ? l10n.t('The pods lose their DNS names, such as {0}, when they are next re-created.', from)
@@ -113,7 +109,6 @@ export const stepRiskTypes = {
   'revision-forgotten': defineRisk<Objects>({
     meaning: 'A StatefulSet that is re-created during a rollout loses track of its old revision',
     level: 'other',
-    losesData: false,
     message: ({ objects }) =>
       l10n.t(
         'The re-created StatefulSet forgets the old revision of {0}. Even with Hold Rollout, a re-created pod then gets the new one.',
@@ -123,20 +118,17 @@ export const stepRiskTypes = {
   'not-unblocked': defineRisk<Objects>({
     meaning: "Failing pods block a rollout, and can't be deleted",
     level: 'other',
-    losesData: false,
     message: ({ objects }) =>
       l10n.t("You aren't allowed to delete what blocks the change: {0}.", objectsText(objects)),
   }),
   'unbound-claims': defineRisk({
     meaning: 'Claims that wait for the old storage class are deleted',
     level: 'detail',
-    losesData: false,
     message: () => l10n.t('The deleted claims have no volume, and so no data.'),
   }),
   'may-recover': defineRisk<{ remedy: 'unblock' | 'deletePod' }>({
     meaning: "A pod that runs but isn't ready blocks the rollout, and stays",
     level: 'other',
-    losesData: false,
     message: ({ remedy }) =>
       l10n.t(
         "A pod that isn't ready may be recovering. To replace it anyway, use {0}.",
@@ -147,7 +139,6 @@ export const stepRiskTypes = {
   'returns-outdated': defineRisk<Objects>({
     meaning: 'A failing pod stays, because it would return with the old template',
     level: 'other',
-    losesData: false,
     message: ({ objects }) =>
       l10n.t(
         '{0} would return with the old template, because updateStrategy lacks rollingUpdate. Unblock Rollout adds that and replaces the pod.',
@@ -158,7 +149,6 @@ export const stepRiskTypes = {
   'more-blockers': defineRisk<{ pod: string; objects: readonly ObjectRef[] }>({
     meaning: 'One failing pod is replaced, and others block the rollout next',
     level: 'other',
-    losesData: false,
     message: ({ objects }) =>
       objects.length === 1
         ? l10n.t(
@@ -173,7 +163,6 @@ export const stepRiskTypes = {
   'one-by-one': defineRisk({
     meaning: '_Restart_ replaces several failing pods, each after the previous one is re-created and ready',
     level: 'availability',
-    losesData: false,
     message: () =>
       l10n.t(
         'Each failing pod is replaced only after the previous one is ready. If none can get ready without its peers, use Delete Pod.',
@@ -182,7 +171,6 @@ export const stepRiskTypes = {
   orphaned: defineRisk({
     meaning: 'Pods lose their workload',
     level: 'other',
-    losesData: false,
     message: () =>
       l10n.t(
         "The pods keep running, but won't be re-created. A new workload with the same selector adopts them.",
@@ -191,21 +179,18 @@ export const stepRiskTypes = {
   'unknown-kind': defineRisk<{ names: Names }>({
     meaning: "The cluster doesn't know the kind of an object",
     level: 'other',
-    losesData: false,
     message: ({ names }) =>
       l10n.t("Skipped objects whose kind doesn't exist in the cluster: {0}", namesText(names)),
   }),
   permanent: defineRisk({
     meaning: "A [debug container](commands.md#debug-containers) can't be removed",
     level: 'other',
-    losesData: false,
     message: () =>
       l10n.t("A debug container can't be removed. It keeps running until the pod is re-created."),
   }),
   'debug-access': defineRisk<{ notes: readonly string[] }>({
     meaning: 'What a debug container can access',
     level: 'other',
-    losesData: false,
     message: ({ notes }) => sentences(...notes),
   }),
   'not-retained': defineRisk<{ volume: string }>({
@@ -245,7 +230,6 @@ export const stepRiskTypes = {
     meaning: 'After _Replace Volume_, a pod needs its data from peers or a backup',
     level: 'data',
     losesData: true,
-    message: (risk) => sentences(...risk.claims.map(contentsText), recoveryText(risk)),
     outcome: (risk) => ({ reason: sentences(...risk.claims.map(contentsText)), wayOut: recoveryText(risk) }),
   }),
   'no-peer': defineRisk<{ pod: string; set: string }>({
@@ -269,14 +253,12 @@ export const stepRiskTypes = {
   'may-stay': defineRisk<{ pod: string; node: string }>({
     meaning: "_Replace Volume_ can't read the pod's node, and so doesn't force the deletion",
     level: 'availability',
-    losesData: false,
     message: ({ pod, node }) =>
       l10n.t('If node {0} is down, {1} stays until you run Force Delete Pod.', node, pod),
   }),
   'same-place': defineRisk<Objects & { pod: string }>({
     meaning: 'After _Replace Volume_, another volume of the pod is still in the lost place',
     level: 'availability',
-    losesData: false,
     message: ({ pod, objects }) =>
       l10n.t(
         "{0} still can't start without the node or zone of the old volume, because it has more volumes there: {1}.",
@@ -287,7 +269,6 @@ export const stepRiskTypes = {
   'temporary-pod': defineRisk<TemporaryPod>({
     meaning: 'How the pod of [Browse Files](files.md) runs, and when it ends',
     level: 'other',
-    losesData: false,
     message: ({ image, user, claim, readOnly, seconds, hours }) =>
       sentences(
         l10n.t('Its pod runs {0} as user {1}, and mounts {2}.', image, String(user), claim),
@@ -303,7 +284,6 @@ export const stepRiskTypes = {
   repair: defineRisk<{ pod: string; node: string; isCordoned: boolean | undefined }>({
     meaning: 'What can end a [repair](repair.md) early',
     level: 'availability',
-    losesData: false,
     message: ({ pod, node, isCordoned }) =>
       sentences(
         l10n.t(
@@ -326,7 +306,6 @@ export const stepRiskTypes = {
   'sidecar-order': defineRisk<{ names: Names }>({
     meaning: 'A repair may stop native sidecars before the server',
     level: 'availability',
-    losesData: false,
     message: ({ names }) =>
       l10n.t(
         "Sidecars may stop first: {0}. A server that needs them can't shut down cleanly.",
@@ -336,7 +315,6 @@ export const stepRiskTypes = {
   'repair-terminal': defineRisk({
     meaning: '_Finish Repair_ ends the terminal',
     level: 'availability',
-    losesData: false,
     message: () =>
       l10n.t('Programs in its terminal are killed, and files outside persistent volumes are lost.'),
   }),

@@ -5,7 +5,6 @@ export const unfinishedRiskTypes = {
   'copy-interrupted': defineRisk<{ set: string; operation: 'backup' | 'restore' }>({
     meaning: 'An interrupted backup or restore has left the StatefulSet stopped',
     level: 'note',
-    losesData: false,
     message: ({ set, operation }) =>
       operation === 'backup'
         ? l10n.t('{0} is stopped only because its backup was interrupted.', set)
@@ -14,7 +13,6 @@ export const unfinishedRiskTypes = {
   'half-restored': defineRisk<{ name: string }>({
     meaning: 'A command opens the files of an unfinished restore',
     level: 'other',
-    losesData: false,
     message: ({ name }) =>
       l10n.t(
         'The restore of {0} is unfinished, so its files may be incomplete. If you change them, Restore may be unable to finish or go back.',

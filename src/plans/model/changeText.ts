@@ -64,7 +64,7 @@ function valueText(path: string, value: unknown): string | undefined {
   if (!/\.resources(?:\.(?:limits|requests))?$/.test(path) || !isMap(value)) return scalarText(value);
   const amounts = Object.entries(value).map(([key, one]) => [key, valueText(`${path}.${key}`, one)]);
   if (amounts.some(([, text]) => text === undefined)) return undefined;
-  return amounts.map((pair) => pair.join(' ')).join(', ');
+  return `{${amounts.map((pair) => pair.join(': ')).join(', ')}}`;
 }
 
 /** Formats a short scalar value. Returns undefined for objects, lists and strings of several lines. */

@@ -3,7 +3,7 @@ import { after, describe, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { startWebhook, type AdmissionRequest } from '../../support/admission.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';

@@ -4,7 +4,7 @@ import { present } from '../../../src/views/text/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf } from '../support.ts';
 import { claim, RecordedWorker, deleting, statefulSet, untilBound, type Manifest } from './deleteSupport.ts';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import { performWith, planWith, runSteps } from './clientSupport.ts';
 import { changedPlan, perform, planOf } from './commandSupport.ts';
 import { untilRolesApply } from '../../../dev/cluster/roles.ts';

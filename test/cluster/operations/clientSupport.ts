@@ -3,7 +3,7 @@ import { UserError } from '../../../src/base/errors.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
 import type { Client } from '../../../src/kube/client.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import { runPlan, type Runner } from '../../../src/plans/run.worker.ts';
 import { fakeWatches } from '../../support/fakeWatches.ts';
 import { untilPlannable } from '../controllers.ts';

@@ -5,7 +5,7 @@ import type { TestWorker } from '../../support/worker.ts';
 import { UserError } from '../../../src/base/errors.ts';
 import type { applyManifest } from '../../../src/operations/apply/applyManifest.ui.ts';
 import type { deleteManifest } from '../../../src/operations/delete/delete.ui.ts';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import { planRequests } from '../../../src/operations/protocol.ts';
 import { savedSetChanged } from '../../../src/operations/volumes/protocol.ts';
 import { SavedSets } from '../../../src/operations/volumes/savedSets.ui.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import type { Row } from '../../../src/views/rows/rows.ts';
 import { present } from '../../../src/views/text/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';

@@ -4,7 +4,7 @@ import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { editRequests } from '../../../src/operations/edit/protocol.ts';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import { types } from '../../../src/plans/model/item.ts';
 import { sendEdit } from '../../../src/plans/steps/editSet.worker.ts';
 import { TestWorker } from '../../support/worker.ts';

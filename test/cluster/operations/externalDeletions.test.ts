@@ -3,7 +3,7 @@ import { after, suite, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { deletesData, findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { deletesData, findRefusal } from '../../../src/plans/planFacts.ts';
 import { startWebhook } from '../../support/admission.ts';
 import { claimsIn, expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { TestWorker } from '../../support/worker.ts';

@@ -5,7 +5,7 @@ import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import { startWebhook } from '../../support/admission.ts';
 import { expandableClass, type Claim } from '../../support/fakeResizer.ts';
 import { TestWorker } from '../../support/worker.ts';

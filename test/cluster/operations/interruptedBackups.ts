@@ -12,7 +12,7 @@ import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { isHelperName } from '../../../src/domain/names.ts';
 import { planProgress } from '../../../src/operations/protocol.ts';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import { readMark, summarizeMarks } from '../../../src/state/objects/restoreMark.ts';
 import { proxied } from '../../support/proxiedCluster.ts';
 import { TestWorker } from '../../support/worker.ts';

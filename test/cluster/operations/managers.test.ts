@@ -9,7 +9,7 @@ import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import type { NamedSet } from '../../../src/plans/model/refs.ts';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { helm as runHelm } from '../../support/helm.ts';

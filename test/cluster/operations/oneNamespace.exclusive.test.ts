@@ -4,7 +4,7 @@ import { exclusiveCluster } from '../../../dev/cluster/cluster.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { dialogText, dialogTitle, isRoutine } from '../../../src/plans/dialog/dialogText.ts';
+import { alarms, dialogText, dialogTitle } from '../../../src/plans/dialog/dialogText.ts';
 import type { Plan } from '../../../src/plans/plan.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
@@ -45,7 +45,7 @@ test("promises no successor on nodes that it can't read, and adds no warning", a
   const plan = await planOf(developer, deleting('db-1'));
   assert.equal(textOf(plan).split('\n')[0], 'Go on?');
   assert.match(textOf(plan), /This deletes pod db-1 for re-creation, and keeps volume claim data-db-1\./);
-  assert.ok(isRoutine(plan));
+  assert.ok(!alarms(plan));
   for (const operation of [
     { type: 'restart', sets: [set] },
     { type: 'drill', set },

@@ -5,7 +5,7 @@ import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { cancelled } from '../../../src/base/errors.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import { REPAIR_LABEL } from '../../../src/state/objects/repair.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { clientOf, minorVersionOf } from '../support.ts';

@@ -8,7 +8,7 @@ import { fileRequests } from '../../../src/features/files/protocol.ts';
 import { shellData, shellRequests } from '../../../src/features/shell/protocol.ts';
 import { changes, type ApiRequest } from '../../../src/kube/api/api.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import { runningContainers } from '../../../src/plans/steps/helpers/podContainers.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import { present } from '../../../src/views/text/present.ts';

@@ -11,7 +11,7 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import { shellRequests } from '../../../src/features/shell/protocol.ts';
 import type { Json } from '../../../src/kube/api/types.ts';
 import type { OperationOf } from '../../../src/operations/operation.ts';
-import { deletesData, findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { deletesData, findRefusal } from '../../../src/plans/planFacts.ts';
 import { summarizePlan } from '../../../src/plans/dialog/planText.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';

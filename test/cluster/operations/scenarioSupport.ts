@@ -264,17 +264,17 @@ export async function answering(
   return [first, ...more];
 }
 
-/** Asserts that the title of a dialog ends with a consequence, and that Enter doesn't confirm it. */
+/** Asserts that the title of a dialog starts with a consequence, and that Enter doesn't confirm it. */
 export function assertDangerous(dialog: Dialog | undefined, headline: RegExp): asserts dialog {
   const { text, buttons } = dialog ?? assert.fail('No dialog was shown');
-  const title = text.slice(0, text.indexOf('\n'));
-  assert.match(title.split('? ')[1] ?? '', headline, title);
+  const [title = ''] = text.split('\n');
+  assert.match(/^.*\.(?= [A-Z])/.exec(title)?.[0] ?? '', headline, title);
   assert.deepEqual([buttons[0], buttons.length], ['Show Plan', 2]);
 }
 
 /** Asserts that a dialog names the loss of data, and that Enter doesn't confirm it. */
 export function assertWarnsOfLoss(dialog: Dialog | undefined, loss: RegExp): void {
-  assertDangerous(dialog, /^Data will be lost\.$/);
+  assertDangerous(dialog, /^(?:Data will be lost|.+ will lose data)\.$/);
   const { text, buttons } = dialog;
   assert.match(text.slice(text.indexOf('\n') + 1), loss);
   assert.match(buttons[1] ?? '', /^Delete (?:Data|with Data|Everything)$/);

@@ -4,7 +4,7 @@ import type { V1StatefulSet } from '@kubernetes/client-node';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import { RESTORE_MARK } from '../../../src/state/objects/restoreMark.ts';
 import { formatNote, STOP_NOTE } from '../../../src/state/objects/stopNote.ts';
 import { present } from '../../../src/views/text/present.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { untilPasses } from '../../../dev/lib/waiting.ts';
 import { toErrorData, withRemedy } from '../../../src/base/errors.ts';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { applying } from '../operations/clientSupport.ts';
 import { planOf } from '../operations/commandSupport.ts';

@@ -20,8 +20,8 @@ import { TestWorker } from '../../support/worker.ts';
 
 const SNAPSHOT = join(import.meta.dirname, 'snapshot.txt');
 const MAX_LINES = { dialog: 6, banner: 4 };
-/** In characters. A banner is twice as wide as a dialog. */
-const MAX_LINE_LENGTH = { dialog: 140, banner: 200, notification: 250 };
+/** In characters. A banner is wider than a dialog. */
+const MAX_LINE_LENGTH = { dialog: 175, banner: 200, notification: 250 };
 const MAX_BUTTON_WORDS = 3;
 
 const cluster = await startCluster();

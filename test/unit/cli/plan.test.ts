@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { shouldStop } from '../../../src/cli/plan.ts';
 import { isDangerous } from '../../../src/plans/dialog/outcomes.ts';
-import { mayLoseData } from '../../../src/plans/dialog/planFacts.ts';
+import { mayLoseData } from '../../../src/plans/planFacts.ts';
 import type { Plan } from '../../../src/plans/plan.ts';
 import { apiWithSet, db, editing, FakeApi, readiness, ref } from '../plans/fakeApi.ts';
 

@@ -21,7 +21,7 @@ export const podObject = (name: string): StepObject => ({
 
 /** Returns a fake risk, for tests of its place in a dialog. */
 export const risk = (level: RiskLevel, code: string, message = code) =>
-  ({ level, code, message, rank: 0 }) as DescribedRisk;
+  ({ level, code, message }) as DescribedRisk;
 
 const findNews = () => [];
 

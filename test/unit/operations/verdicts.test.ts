@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { Operation } from '../../../src/operations/operation.ts';
 import { readCounts } from '../../../src/operations/scale/readCounts.worker.ts';
 import { isDangerous } from '../../../src/plans/dialog/outcomes.ts';
-import { findRefusal, hasRisk } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal, hasRisk } from '../../../src/plans/planFacts.ts';
 import { formatMark, RESTORE_MARK } from '../../../src/state/objects/restoreMark.ts';
 import { formatNote, specChecksum, STALE_AFTER, STOP_NOTE } from '../../../src/state/objects/stopNote.ts';
 import { apiWithSet, db, deleting, editing, type FakeApi, ownedBy, podUsing, ref } from '../plans/fakeApi.ts';

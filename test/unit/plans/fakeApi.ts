@@ -8,7 +8,7 @@ import { ServerClock } from '../../../src/kube/http/serverClock.ts';
 import { fromResponse } from '../../../src/kube/http/serverErrors.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import { makePlan } from '../../../src/operations/planners.worker.ts';
-import { findRefusal } from '../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../src/plans/planFacts.ts';
 import { type AnySet, types } from '../../../src/plans/model/item.ts';
 import { merged } from '../../../src/plans/model/mergePatch.ts';
 import type { RunnablePlan } from '../../../src/plans/plan.worker.ts';

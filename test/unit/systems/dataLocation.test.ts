@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { dump } from 'js-yaml';
 import { dialogText } from '../../../src/plans/dialog/dialogText.ts';
-import { mayLoseData } from '../../../src/plans/dialog/planFacts.ts';
+import { mayLoseData } from '../../../src/plans/planFacts.ts';
 import { isPod } from '../../../src/plans/model/item.ts';
 import { find, fixesOf } from '../manifests/lint/support.ts';
 import { item, patch, pod, predicted, restart, statefulSet } from '../plans/support.ts';

@@ -11,7 +11,7 @@ import {
   confirmPlan,
   type Question,
 } from '../../../operations/confirm.ui.ts';
-import { hasRisk } from '../../../plans/dialog/planFacts.ts';
+import { hasRisk } from '../../../plans/planFacts.ts';
 import { sentences } from '../../../plans/dialog/riskType.ts';
 import { namesText } from '../../../plans/model/changeText.ts';
 import type { SetRef } from '../../../state/objects/refs.ts';

@@ -7,7 +7,7 @@ import { sharedCluster, testNamespace } from '../../../../dev/cluster/cluster.ts
 import { UserError } from '../../../../src/base/errors.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { toYaml } from '../../../../src/manifests/yaml/scalars.ts';
-import { findRefusal } from '../../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../../src/plans/planFacts.ts';
 import { difference, merged, SERVER_METADATA } from '../../../../src/plans/model/mergePatch.ts';
 import type { RawObject } from '../../../../src/kube/api/types.ts';
 import { helm } from '../../../support/helm.ts';

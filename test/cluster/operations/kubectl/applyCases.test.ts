@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, suite, test } from 'node:test';
 import { sharedCluster } from '../../../../dev/cluster/cluster.ts';
 import type { RawObject } from '../../../../src/kube/api/types.ts';
-import { findRefusal } from '../../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../../src/plans/planFacts.ts';
 import { withoutContents } from '../../../../src/plans/plan.worker.ts';
 import { fake } from '../../../support/fakeVscode.ts';
 import { TestWorker } from '../../../support/worker.ts';

@@ -11,7 +11,7 @@ import { planWith } from '../clientSupport.ts';
 import { perform } from '../commandSupport.ts';
 import { cases, type Case } from './cases.ts';
 import { deployers, healths, policies, Twin, type Setup, type State, type Values } from './twin.ts';
-import { extraLines } from '../../../../src/plans/dialog/extrasText.ts';
+import { extrasText } from '../../../../src/plans/dialog/extrasText.ts';
 import type { Operation } from '../../../../src/operations/operation.ts';
 import type { Plan } from '../../../../src/plans/plan.ts';
 
@@ -115,11 +115,7 @@ function writesOf(commands: readonly KubectlCommand[]): readonly string[] {
 
 /** Returns the pods that the dialog names first. */
 function namedPods({ extras }: Plan): readonly string[] {
-  return (
-    extraLines(extras)
-      .join()
-      .match(/(?<![\w-])db-\w+/g) ?? []
-  );
+  return extrasText(extras, true).match(/(?<![\w-])db-\w+/g) ?? [];
 }
 
 /** Runs the commands of a plan. Only what the dialog names first may go beyond the plain command. */
@@ -136,7 +132,7 @@ async function runCommands(twin: Twin, state: State, example: Case): Promise<voi
     writes.slice(plain).sort(),
     namedPods(plan).map((name) => `delete pod/${name}`),
   );
-  assert.equal(/is re-created/.test(extraLines(plan.extras).join()), writes.includes('replace'));
+  assert.equal(/re-creates StatefulSet/.test(extrasText(plan.extras, true)), writes.includes('replace'));
   for (const command of commands) await twin.run(command);
 }
 

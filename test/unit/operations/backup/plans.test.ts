@@ -6,7 +6,7 @@ import { NewBackup } from '../../../../src/operations/backup/backupFolder.worker
 import { makePlan } from '../../../../src/operations/planners.worker.ts';
 import { dialogText, dialogTitle } from '../../../../src/plans/dialog/dialogText.ts';
 import { isDangerous } from '../../../../src/plans/dialog/outcomes.ts';
-import { findRefusal } from '../../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../../src/plans/planFacts.ts';
 import { planText } from '../../../../src/plans/dialog/planText.ts';
 import type { Plan } from '../../../../src/plans/plan.ts';
 import type { RestoreStep } from '../../../../src/plans/steps/helpers/copySteps.ts';

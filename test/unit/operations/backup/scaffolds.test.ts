@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { loadAll } from 'js-yaml';
 import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';
-import { findRefusal } from '../../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../../src/plans/planFacts.ts';
 import type { AnySet } from '../../../../src/plans/model/item.ts';
 import { allAnswers } from '../../../support/answers.ts';
 import { db } from '../../plans/fakeApi.ts';

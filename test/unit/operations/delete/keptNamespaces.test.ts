@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describePlace, dialogText } from '../../../../src/plans/dialog/dialogText.ts';
-import { findRefusal } from '../../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../../src/plans/planFacts.ts';
 import {
   addClaim,
   apiError,

@@ -4,7 +4,7 @@ import { cancelled } from '../../../../src/base/errors.ts';
 import { delay } from '../../../../src/base/waiting.ts';
 import { changes } from '../../../../src/kube/api/api.ts';
 import { dialogText, findHeadline } from '../../../../src/plans/dialog/dialogText.ts';
-import { findRefusal } from '../../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../../src/plans/planFacts.ts';
 import { fakeWatches } from '../../../support/fakeWatches.ts';
 import {
   apiError,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Operation } from '../../../../src/operations/operation.ts';
-import { dialogText, isRoutine } from '../../../../src/plans/dialog/dialogText.ts';
+import { alarms, dialogText } from '../../../../src/plans/dialog/dialogText.ts';
 import { isDangerous } from '../../../../src/plans/dialog/outcomes.ts';
 import { merged } from '../../../../src/plans/model/mergePatch.ts';
 import type { Plan } from '../../../../src/plans/plan.ts';
@@ -583,5 +583,5 @@ for (const [title, [plan, expected]] of Object.entries(rows)) {
 
 test("a version that couldn't be checked leaves the dialog routine", async () => {
   const plan = await applying(keptClaims, setNamed('db', 'mongo:8.0'))();
-  assert.deepEqual([isRoutine(plan), isDangerous(plan)], [true, false]);
+  assert.deepEqual([alarms(plan), isDangerous(plan)], [false, false]);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deletesData } from '../../../../src/plans/dialog/planFacts.ts';
+import { deletesData } from '../../../../src/plans/planFacts.ts';
 import { summarizePlan } from '../../../../src/plans/dialog/planText.ts';
 import { node } from '../../state/support.ts';
 import {

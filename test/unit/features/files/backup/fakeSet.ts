@@ -5,7 +5,7 @@ import { restore, undoRestore } from '../../../../../src/features/files/backup/r
 import type { Volumes } from '../../../../../src/features/files/backup/run.ts';
 import type { ApiRequest } from '../../../../../src/kube/api/api.ts';
 import type { Operation } from '../../../../../src/operations/operation.ts';
-import { findRefusal } from '../../../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../../../src/plans/planFacts.ts';
 import type { CopyStep } from '../../../../../src/plans/steps/helpers/copySteps.ts';
 import { readMark } from '../../../../../src/state/objects/restoreMark.ts';
 import { STALE_AFTER } from '../../../../../src/state/objects/stopNote.ts';

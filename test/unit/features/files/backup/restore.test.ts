@@ -7,7 +7,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { cancelled } from '../../../../../src/base/errors.ts';
 import { type ApiRequest, changes } from '../../../../../src/kube/api/api.ts';
 import { dialogText, dialogTitle } from '../../../../../src/plans/dialog/dialogText.ts';
-import { findRefusal } from '../../../../../src/plans/dialog/planFacts.ts';
+import { findRefusal } from '../../../../../src/plans/planFacts.ts';
 import { summarizeMarks } from '../../../../../src/state/objects/restoreMark.ts';
 import { readNote } from '../../../../../src/state/objects/stopNote.ts';
 import { backingUp, restoring } from '../../../operations/backup/support.ts';

@@ -22,7 +22,8 @@ async function select(...rows: readonly Locator[]): Promise<void> {
   for (const [i, row] of rows.entries()) await row.click(i === 0 ? {} : { modifiers: ['Control'] });
 }
 
-const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;
+const configMap = (name: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: ${namespace}}\n`;
 
 /** Its API version has a quick fix. */
 const manifest = `apiVersion: apps/v1beta2

@@ -55,7 +55,7 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
   const passwords = (await findRetainedPasswords(snapshot, sets, operation.retainVolumes)).filter(
     (secret) => !found.some((item) => nameKey(item) === nameKey(secret)),
   );
-  const keptNamespaces = await findKeptNamespaces(snapshot, selected.map(deletion), passwords);
+  const keptNamespaces = await findKeptNamespaces(snapshot, selected.map(deletion), sets, passwords);
   const risks = [...selection.risks, ...keptNamespaces];
   const objects = selected.filter(
     (item) => !hasType(item, types.Namespace) || !keptNamespaces.some(({ name }) => name === item.name),

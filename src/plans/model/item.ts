@@ -37,6 +37,8 @@ export interface SimulatedObject<Raw = RawObject> extends ObjectRef {
   /** The finalizers that Kubernetes doesn't remove itself. */
   finalizers: readonly string[];
   readonly trackedBy?: readonly TrackingResource[];
+  /** True if only controllers have written it, and none of them deploys manifests. */
+  readonly isFromController?: true;
   /** When a ConfigMap or Secret was last written, in ms since 1970. */
   writtenAt?: number;
   owners: readonly OwnerRef[];
@@ -175,11 +177,23 @@ export function metadataItem(
     labels,
     finalizers: finalizers.filter((finalizer) => !BUILT_IN_FINALIZER.test(finalizer)),
     trackedBy: trackingResources(kind, metadata),
+    ...(hasOnlyControllers(metadata) && { isFromController: true }),
     ...((kind === 'ConfigMap' || kind === 'Secret') && { writtenAt: findLastWrite(metadata) }),
     owners: account ? [...owners, { uid: account, kind: 'ServiceAccount', controller: false }] : owners,
     isTerminating: Boolean(metadata.deletionTimestamp),
     raw: {},
   };
+}
+
+/** A field manager is named after its program. Istio's is `pilot-discovery`. */
+const CONTROLLER = /controller|operator|manager|^(?:kube-apiserver|pilot-discovery|kyverno|rancher)$/;
+const DEPLOYER = /^(?:argocd|kustomize|helm)-/;
+
+function hasOnlyControllers({ managedFields = [] }: NonNullable<RawObject['metadata']>): boolean {
+  return (
+    managedFields.length > 0 &&
+    managedFields.every(({ manager = '' }) => CONTROLLER.test(manager) && !DEPLOYER.test(manager))
+  );
 }
 
 function findLastWrite({

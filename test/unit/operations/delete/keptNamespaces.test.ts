@@ -30,6 +30,10 @@ const deny = (method: string) => (api: FakeApi) => {
   };
 };
 
+const writtenBy = (...managers: readonly string[]) => ({
+  metadata: { managedFields: managers.map((manager) => ({ manager })) },
+});
+
 const kept: Record<string, readonly [RegExp, (api: FakeApi) => void]> = {
   'a DaemonSet': [/has DaemonSet agent\b/, (api) => api.put('DaemonSet', 'agent', { spec: {} })],
   'a stopped StatefulSet': [
@@ -44,6 +48,16 @@ const kept: Record<string, readonly [RegExp, (api: FakeApi) => void]> = {
   'a Job': [/has Job import\b/, (api) => api.put('Job', 'import')],
   'a bare pod': [/has Pod client\b/, (api) => api.put('Pod', 'client')],
   'a claim': [/has PersistentVolumeClaim uploads\b/, (api) => addClaim(api, 'uploads')],
+  'a Secret': [/Secret es-login\b/, (api) => api.put('Secret', 'es-login', writtenBy('kubectl-create'))],
+  'a Secret that an operator has annotated': [
+    /Secret es-login\b/,
+    (api) => api.put('Secret', 'es-login', writtenBy('kubectl-create', 'elastic-operator')),
+  ],
+  'a ConfigMap': [/ConfigMap other\b/, (api) => api.put('ConfigMap', 'other')],
+  'a Service from Git': [
+    /Service web\b/,
+    (api) => api.put('Service', 'web', writtenBy('kustomize-controller')),
+  ],
   "Deployments that can't be listed": [
     /its deployments couldn't be checked/,
     (api) => api.failLists('Deployment', 403),
@@ -69,7 +83,23 @@ for (const [what, [reason, prepare]] of Object.entries(kept)) {
 const deleted: Record<string, (api: FakeApi) => void> = {
   'only the objects of the files': () => undefined,
   "a claim beyond the set's replicas": (api) => addClaim(api, 'data-db-7'),
-  'a ConfigMap': (api) => api.put('ConfigMap', 'other'),
+  'what Kubernetes adds'(api) {
+    api.put('ConfigMap', 'kube-root-ca.crt');
+    api.put('Endpoints', 'db');
+  },
+  'what controllers add'(api) {
+    api.put('ConfigMap', 'istio-ca-root-cert', writtenBy('pilot-discovery'));
+    api.put('Secret', 'tls', writtenBy('cert-manager-certificates-issuing'));
+    api.put('ConfigMap', 'node-config', ownedBy('Node', 'n1'));
+  },
+  'the generated Secret of its set'(api) {
+    api.put('StatefulSet', 'db', { metadata: { annotations: { 'kubesets/generate-secret': 'login' } } });
+    const containers = [
+      { name: 'main', env: [{ valueFrom: { secretKeyRef: { name: 'login', key: 'a' } } }] },
+    ];
+    api.put('StatefulSet', 'db', { spec: { template: { spec: { containers } } } });
+    api.put('Secret', 'login', { metadata: { labels: { 'kubesets/generated': 'true' } } });
+  },
   'a terminating pod': (api) => api.put('Pod', 'old', terminating),
   'a Job that a deleted object owns': (api) => api.put('Job', 'init', ownedBy('StatefulSet', 'db')),
   'the temporary pod of Browse Files'(api) {

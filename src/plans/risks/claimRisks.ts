@@ -87,7 +87,10 @@ export function* releasedVolumes({ effects, model }: Forecast): Iterable<Risk> {
 }
 
 /** Finds policies that now delete data, even if nothing is deleted yet. */
-export function* retention({ model, rollouts }: Forecast): Iterable<Risk> {
+export function* retention({ model, rollouts, steps }: Forecast): Iterable<Risk> {
+  // Resume gives a set its own policy back. That is worth a warning only if it explains a loss.
+  const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
+  if (isResumed && !model.deleted({ exceptTerminating: true }).some(isClaim)) return;
   const policiesOf = (set: SetItem | undefined) => set?.raw.spec?.persistentVolumeClaimRetentionPolicy ?? {};
   for (const { set, initialPods } of rollouts) {
     const before = model.original(set);

@@ -80,3 +80,18 @@ test('Resume has no steps if someone else has created the set', async () => {
   api.put('StatefulSet', 'db', { metadata: { uid: 'theirs' } });
   assert.deepEqual((await api.plan({ type: 'resume', saved })).steps, []);
 });
+
+test("Resume doesn't warn of the set's own retention policy", async () => {
+  const api = apiWithSet(deletesClaims);
+  const { saved } = await planRecreation(api);
+  const warns = async () => {
+    const { steps, risks } = await api.plan({ type: 'resume', saved });
+    assert.equal(steps.length, 1);
+    return risks.some(({ code }) => code === 'retention');
+  };
+  api.put('StatefulSet', 'db', { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain' } } });
+  assert.equal(await warns(), false);
+  api.remove('StatefulSet', 'db');
+  for (const pod of ['db-0', 'db-1']) api.put('Pod', pod, { metadata: { ownerReferences: null } });
+  assert.equal(await warns(), false);
+});

@@ -18,7 +18,7 @@ import { readRelatedObjects } from './preflight/relatedObjects.worker.ts';
 import type { Snapshot } from './preflight/snapshot.worker.ts';
 import { requiredPermissions, trySteps } from './preflight/trySteps.worker.ts';
 import { certainlyKept, findExternalDeletions, volumesAtRisk } from './risks/external/externalDeletions.ts';
-import { newSetData } from './risks/metDataRisks.ts';
+import { newSetData, reusedClaims } from './risks/metDataRisks.ts';
 import { type Forecast, type Prediction, predictionOf, type WorkRules } from './risks/prediction.ts';
 import { findRisks } from './risks/risks.ts';
 import { combineEffects } from './simulation/combineFutures.worker.ts';
@@ -78,6 +78,7 @@ export async function completePlan(
     risks: described,
     workloads: findWorkloads(healed.model, named),
     newSets: newSetData(healed),
+    reusedClaims: reusedClaims(healed),
     // A drain doesn't wait until a broken pod has healed.
     availability: (drain ? expected : healed).availability,
     drain,

@@ -1,6 +1,9 @@
 import type { NewSetData } from '../dialog/metDataText.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
-import type { SetItem } from '../model/item.ts';
+import { isSet, nameKey, refOf, type SetItem } from '../model/item.ts';
+import type { ObjectRef } from '../model/refs.ts';
+import { offsetIn } from '../model/sets.ts';
+import { earlierClaims } from './metData/claimContents.ts';
 import type { Difference } from './metData/differences.ts';
 import { findMetData, type SetData } from './metData/metData.ts';
 import type { Forecast } from './prediction.ts';
@@ -34,11 +37,29 @@ export function differencesOf({ pods }: SetData): readonly Difference[] {
 export function newSetData(forecast: Forecast): readonly NewSetData[] {
   return findMetData(forecast)
     .filter(({ set, isNew }) => isNew && set.kind === 'StatefulSet')
+    .filter((data) => !warnsOfDataLeftBehind(data))
     .map(({ set, pods }) => {
       const claims = new Map(pods.flatMap((pod) => pod.claims).map(({ name, holds }) => [name, holds]));
       return { set: set.name, claims: [...claims].map(([name, holds]) => ({ name, holds })) };
     })
     .filter(({ claims }) => claims.length > 0);
+}
+
+/** The risk of a new password then speaks of existing volumes, which "new and empty" would contradict. */
+function warnsOfDataLeftBehind(data: SetData): boolean {
+  const hasData = data.pods.some(({ claims }) => claims.some(({ holds }) => holds === 'data'));
+  return !hasData && differencesOf(data).some(({ type }) => type === 'generatedPassword');
+}
+
+/** Returns the earlier claims of the pods that a change adds to existing StatefulSets. */
+export function reusedClaims({ model, rollouts }: Forecast): readonly ObjectRef[] {
+  // A re-created set has a new UID.
+  const oldSets = new Map([...model.state.items.values()].filter(isSet).map((set) => [nameKey(set), set]));
+  return rollouts.flatMap(({ set, pods }) => {
+    const old = oldSets.get(nameKey(set));
+    const added = pods.filter((pod) => old && !model.original(pod) && offsetIn(old, pod) < 0);
+    return added.flatMap((pod) => earlierClaims(model, set, pod)).map(refOf);
+  });
 }
 
 /** Returns whether the change starts a rollout that a hold would have kept to one pod. */

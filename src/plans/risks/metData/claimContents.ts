@@ -1,8 +1,16 @@
 import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import type { Json } from '../../../kube/api/types.ts';
 import { isEarlierVolume, isReserved } from '../../../state/causes/volumeMismatches.ts';
-import { hasType, isClaim, nameKey, type SetItem, type SimulatedObject, types } from '../../model/item.ts';
-import { isFreeVolume, isUnchecked, volumeOf } from '../../model/model.ts';
+import {
+  hasType,
+  isClaim,
+  nameKey,
+  type PodItem,
+  type SetItem,
+  type SimulatedObject,
+  types,
+} from '../../model/item.ts';
+import { isFreeVolume, isUnchecked, type Model, volumeOf } from '../../model/model.ts';
 import { claimTemplatesOf, deletesClaims, isTemplateClaim } from '../../model/sets.ts';
 import type { Future } from '../../simulation/future.ts';
 import type { Forecast } from '../prediction.ts';
@@ -47,6 +55,14 @@ export function findContents(
       freeVolumes.map(({ raw }) => raw),
     ),
   };
+}
+
+/** Returns those of a pod's claims from the set's templates that were bound before the change. */
+export function earlierClaims(model: Model, set: SetItem, pod: PodItem): readonly SimulatedObject[] {
+  return model
+    .claimsOf(pod)
+    .filter((claim) => model.original(claim) && volumeOf(claim) && !claim.isTerminating)
+    .filter(({ name }) => isTemplateClaim(name, set));
 }
 
 function templateOf(set: SetItem, claim: string): Claim | undefined {

@@ -585,3 +585,19 @@ test("a version that couldn't be checked leaves the dialog routine", async () =>
   const plan = await applying(keptClaims, setNamed('db', 'mongo:8.0'))();
   assert.deepEqual([alarms(plan), isDangerous(plan)], [false, false]);
 });
+
+test("a new password for a Released volume doesn't also promise an empty start", async () => {
+  assert.deepEqual((await applying(released, generating)()).newSets, []);
+  assert.equal((await applying(keptClaims, generating)()).newSets?.[0]?.claims[0]?.holds, 'data');
+});
+
+test('a plan names the earlier claims of the pods that it adds', async () => {
+  const api = apiWithSet();
+  addClaim(api, 'data-db-2');
+  api.put('Claim', 'data-db-3', { spec: claimSpec });
+  const reusedBy = async (operation: Operation) =>
+    (await api.plan(operation)).reusedClaims?.map(({ name }) => name);
+  assert.deepEqual(await reusedBy({ type: 'scale', set: db, replicas: 5 }), ['data-db-2']);
+  assert.deepEqual(await reusedBy(editing(api, { replicas: 3, ...templateOf('app:2') })), ['data-db-2']);
+  assert.deepEqual(await reusedBy({ type: 'restart', sets: [db] }), []);
+});

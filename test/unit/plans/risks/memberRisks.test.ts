@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { container } from '../../systems/support.ts';
+import { apiWithSet, db } from '../fakeApi.ts';
 import { predicted, scale, statefulSet, templateWith } from '../support.ts';
 
 function risk(pods: number, replicas: number, ...server: Parameters<typeof container>): string {
@@ -34,3 +35,20 @@ test("names the commands for Kafka's dynamic quorum and for Redis Cluster", () =
   assert.match(risk(3, 4, ...redis), /add-node/);
   assert.match(risk(3, 2, ...redis), /reshard/);
 });
+
+for (const evidence of ['note', 'claims']) {
+  test(`doesn't warn of separate servers that ran before a stop, known from the ${evidence}`, async () => {
+    const api = apiWithSet({ replicas: 0, template: templateWith(container('postgres')) });
+    for (const pod of ['db-0', 'db-1']) api.remove('Pod', pod);
+    if (evidence === 'note') {
+      const annotations = { 'kubesets/stopped': 'replicas=2,generation=1,uid=db' };
+      api.put('StatefulSet', 'db', { metadata: { annotations } });
+      for (const claim of ['data-db-0', 'data-db-1']) api.remove('Claim', claim);
+    }
+    const warns = async (replicas: number) => {
+      const { risks } = await api.plan({ type: 'scaleSeveral', scalings: [{ set: db, replicas }] });
+      return risks.some(({ code }) => code === 'separate-servers');
+    };
+    assert.deepEqual([await warns(2), await warns(3)], [false, true]);
+  });
+}

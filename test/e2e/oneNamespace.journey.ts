@@ -102,7 +102,7 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('clean-up');
     // This user can't read whether the volumes are retained, so their password stays.
-    assert.match((await window.dialog('Delete Everything')).detail, /keeps Secret mongodb-root/);
+    assert.match((await window.dialog('Delete with Data')).detail, /keeps Secret mongodb-root/);
     await untilPasses(async () => assert.equal((await contents()).trim(), 'secret/mongodb-root'), 90_000);
     await welcomes(/^No StatefulSets or DaemonSets/);
     await untilPasses(async () => assert.deepEqual(await window.labels('Nodes'), ["Can't show nodes"]));

@@ -230,7 +230,7 @@ journey(
       if (file === 'mongodb.yaml') await window.choose('Delete with Data');
       await window.page.locator('.monaco-dialog-box').waitFor();
       await window.milestone(`delete-${file.replace('.yaml', '')}`);
-      await window.dialog(file === 'mongodb.yaml' ? 'Delete Everything' : 'Delete');
+      await window.dialog(file === 'mongodb.yaml' ? 'Delete with Data' : 'Delete');
       const name = file.replace('.yaml', '');
       await window.row(name).waitFor({ state: 'detached', timeout: 90_000 });
     }
@@ -338,7 +338,7 @@ journey(
     const cleanUp = await observe(window, async () => {
       await runOnFolder(window, 'Delete Manifest Objects');
       await window.choose('Delete with Data');
-      await window.dialog('Delete Everything');
+      await window.dialog('Delete with Data');
       await untilPasses(async () => assert.deepEqual(await inventory(cluster), before), 90_000);
     });
 

@@ -105,8 +105,7 @@ async function deleteObjects(
   const all: Question = {
     ...common,
     operation: { ...deletion, keep: 'nothing' },
-    losingAction:
-      wanted.objects.length > 1 ? vscode.l10n.t('Delete Everything') : vscode.l10n.t('Delete with Data'),
+    losingAction: vscode.l10n.t('Delete with Data'),
     action: (plan) =>
       plan.steps.some(({ object }) => !isSelected(object) && object.kind !== 'Secret')
         ? vscode.l10n.t('Delete with Claims')

@@ -140,7 +140,7 @@ test('deletes one StatefulSet of a file, then the rest without its data, and the
   assert.match(keeping.text, /keeps 2 volume claims\.$/m);
   await Promise.all([here.gone('sts', 'db'), here.gone('service', 'db'), here.gone('pod', 'db-0')]);
 
-  const [losing] = await answering(['Delete Everything'], deleteAll);
+  const [losing] = await answering(['Delete with Data'], deleteAll);
   assertWarnsOfLoss(losing, /^2 volume claims will be deleted/);
   await Promise.all([here.gone('pvc', 'backup'), here.gone('pvc', 'data-db-0')]);
   await assert.rejects(deleteAll(), { message: /^Nothing to delete/ });

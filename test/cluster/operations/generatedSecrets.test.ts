@@ -103,7 +103,7 @@ test('the Secret stays with the claims, and goes with them', async (t) => {
 
   await remove('Delete, Keep Claims', 'Delete, Keep Claims');
   await here.gone('pod', 'db-0');
-  assert.match((await remove('Delete Everything')).text, /Secret db-root/);
+  assert.match((await remove('Delete with Data')).text, /Secret db-root/);
   assert.deepEqual(await cluster.list('secrets', here.namespace), []);
 });
 
@@ -172,7 +172,7 @@ test('a copy for another namespace gets and loses a Secret of its own', async (t
   await copy.apply('Apply');
   await there.ready('db');
   assert.notDeepEqual(await valuesIn(there.namespace), values);
-  await copy.remove('Delete with Data', 'Delete Everything');
+  await copy.remove('Delete with Data', 'Delete with Data');
   assert.equal(await there.get('secret', 'db-root'), undefined);
   assert.deepEqual(await valuesIn(here.namespace), values);
 });

@@ -59,7 +59,7 @@ test("a half-changed copy doesn't delete the original's namespace", async (t) =>
     await here.ready('db');
   }
   const objects = [simple('Namespace', original.namespace), statefulSet('db', { namespace: copy.namespace })];
-  const [{ text }] = await answering(['Delete with Data', 'Delete Everything'], () =>
+  const [{ text }] = await answering(['Delete with Data', 'Delete with Data'], () =>
     deleteManifest(commandDeps(startWorker(t)), file(...objects)),
   );
   t.diagnostic(text);
@@ -87,7 +87,7 @@ test('a user with the role edit deletes all but the namespace', async (t) => {
   ]);
   const worker = startWorker(t, await cluster.user(user, [], namespace));
   await untilPasses(() => planOf(worker, deleting(namespace, objects)));
-  const [{ text }] = await answering(['Delete with Data', 'Delete Everything'], () =>
+  const [{ text }] = await answering(['Delete with Data', 'Delete with Data'], () =>
     deleteManifest(commandDeps(worker), file(...objects)),
   );
   t.diagnostic(text);

@@ -1,13 +1,14 @@
 import * as vscode from 'vscode';
 import { type Disposable, toDisposable } from '../base/disposable.ts';
 import { cancelled, UserError } from '../base/errors.ts';
+import { fittingLines } from '../base/shortened.ts';
 import { visible } from '../base/visible.ts';
 import { notify, showDialog, withProgress, withStatus } from '../host/notify.ts';
 import { askText, type Choice, pick } from '../host/quickInput.ts';
 import type { Settings } from '../host/settings.ts';
 import type { WorkerClient } from '../host/workerClient.ts';
 import { toYaml } from '../manifests/yaml/scalars.ts';
-import { alarms, describePlace, dialogText, dialogTitle, fittingLines } from '../plans/dialog/dialogText.ts';
+import { alarms, describePlace, dialogText, dialogTitle } from '../plans/dialog/dialogText.ts';
 import { isDangerous } from '../plans/dialog/outcomes.ts';
 import { commonNamespace } from '../plans/planFacts.ts';
 import type { Known } from '../plans/dialog/effectsText.ts';

@@ -124,7 +124,7 @@ backupJourney(
     await window.milestone('interrupted');
     await button.click();
     await choose(task, 'Go Back');
-    assert.match(await confirm(task, 'Go Back'), /Undo the restore of StatefulSet db/);
+    assert.match(await confirm(task, 'Go Back'), /Undo the restore of db/);
     await untilMessage(task, /^db has its data from before the restore\.$/, 'undone');
     await assertPresentData(task);
   },

@@ -115,7 +115,7 @@ journey(
     await errors(window, /Parallel: The upgrade will fail: .* run Delete Without Pods first/);
     await window.cursorAt('Parallel');
     await window.quickFix(/Delete shop-db Without Pods/);
-    assert.match((await window.dialog('Delete Without Pods')).message, /^Delete StatefulSet shop-db /);
+    assert.match((await window.dialog('Delete Without Pods')).message, /Delete StatefulSet shop-db /);
     await errors(window, /^$/);
     await untilPasses(async () =>
       assert.equal(await cluster.get('statefulset', 'shop-db', namespace), undefined),

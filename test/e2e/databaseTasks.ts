@@ -81,7 +81,10 @@ export async function backUp(task: Task): Promise<string> {
   const marker = basename(await mkdtemp(join(place, 'marker')));
   await window.menu('db', 'Back Up…');
   await chooseFolder(task, place, 'marker');
-  assert.match(await confirm(task, 'Back Up'), /db (?:is|will be) stopped.* The backup has the password/);
+  assert.match(
+    await confirm(task, 'Back Up'),
+    /db is (?:stopped|down until the copy is done).* The backup has the password/,
+  );
   await window.page
     .getByText(/^Backed up db/)
     .first()

@@ -38,14 +38,14 @@ journey(
       await window.milestone(button.toLowerCase());
       const { message, detail } = await window.dialog(button);
       t.diagnostic(`${message} | ${detail.replace(/\n+/g, ' | ')}`);
-      return detail;
+      return `${message} ${detail}`;
     };
     await window.openView('Sets');
     await window.fold('Sets');
     await window.unfold('Nodes');
 
     await window.menu('rack-1', 'Drain', 'Nodes');
-    assert.match(await confirm('Drain'), /^The drain will finish, but ledger-0 will wait for the node\./);
+    assert.match(await confirm('Drain'), /^ledger-0 will wait for the node\..* will finish/);
     await pool.until(
       'a successor',
       () => pool.podsOn(0).join() === 'queue-0' && pool.view.named('Pod', 'queue-1')?.spec?.nodeName,
@@ -75,7 +75,7 @@ journey(
       await window.choose(node);
       assert.match(
         await confirm('Drain'),
-        new RegExp(`^The drain will finish, but ledger-${at} will wait for the node\\.`),
+        new RegExp(`^ledger-${at} will wait for the node\\..* will finish`),
       );
       t.diagnostic(
         await window.toast(new RegExp(`Node ${node} is drained\\. Waiting for Uncordon: ledger-${at}\\.`)),

@@ -162,6 +162,6 @@ journey(
     await window.toast(/Proposed: .*cpu/);
     await window.milestone('proposal');
     await window.toast(/Proposed: .*cpu/, 'Save and Apply…');
-    assert.match((await window.dialog('Cancel')).message, /^Apply StatefulSet greedy to/);
+    assert.match((await window.dialog('Cancel')).message, /Apply StatefulSet greedy to/);
   },
 );

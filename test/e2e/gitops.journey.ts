@@ -70,7 +70,7 @@ journey(
       await lens(`${name} in ${namespace}: 1/1 ready`).waitFor();
       await window.milestone(name);
       await window.palette('Apply Manifest');
-      assert.match((await window.dialog('Apply')).message, /to dev \(namespace gitops\)\?/);
+      assert.match((await window.dialog('Apply')).message, /to dev\/gitops\?/);
     }
     await untilPasses(async () => assert.deepEqual(await images(namespace), ['app:2', 'app:2']));
     assert.deepEqual(await images('default'), ['app:1', 'app:1']);
@@ -85,7 +85,7 @@ journey(
       await window.choose(`overlays/${context}`);
       assert.equal(
         (await window.dialog('Cancel')).message,
-        `Apply kustomization overlays/${context} to ${context} (namespace ${namespace})?`,
+        `Apply kustomization overlays/${context} to ${context}/${namespace}?`,
       );
       await lens(`Overlay: overlays/${context}`).waitFor();
     }

@@ -184,9 +184,9 @@ journey(
     await window.confirmSelection();
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('delete-pods');
-    assert.match((await window.dialog('Cancel')).message, /^Delete 2 pods in /);
+    assert.match((await window.dialog('Cancel')).message, /Delete 2 pods in /);
     await window.menu('web-0', 'Delete Pod');
-    assert.match((await window.dialog('Cancel')).message, /^Delete pod web-0 in /);
+    assert.match((await window.dialog('Cancel')).message, /Delete pod web-0 in /);
 
     const containerStatuses = [
       { name: 'main', ready: true, started: true, state: { running: {} } },

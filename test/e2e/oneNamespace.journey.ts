@@ -54,7 +54,7 @@ journey(
       const { detail } = await window.dialog('Apply');
       assert.match(
         detail,
-        /^This creates .*StatefulSet mongodb.*\s+The volumes are new .*\s+It generates a random password in .*$/,
+        /^Creates .*StatefulSet mongodb.*\s+Kube Sets generates a random password in .*\s+The volumes are new .*$/,
       );
       for (const pod of ['mongodb-0', 'mongodb-1', 'mongodb-2']) await window.until(pod, /^Ready/, 60_000);
       await showsNodesOfPods();
@@ -88,9 +88,9 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('delete-pod');
     assert.partialDeepStrictEqual(await window.dialog('Delete'), {
-      message: 'Delete pod mongodb-0 in kube-sets-dev (namespace shop-staging)?',
+      message: 'Delete pod mongodb-0 in kube-sets-dev/shop-staging?',
       detail:
-        'This deletes pod mongodb-0 for re-creation, and keeps volume claim data-mongodb-0.\n\nAt least 2 pods of mongodb stay ready.',
+        'Deletes pod mongodb-0 for re-creation. At least 2 pods stay ready.\nKeeps volume claim data-mongodb-0.',
     });
     await window.until('mongodb-0', /re-created in/, 60_000);
     await untilPasses(async () => assert.ok(await notes.findOne({ _id: insertedId })), 30_000);
@@ -102,7 +102,7 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('clean-up');
     // This user can't read whether the volumes are retained, so their password stays.
-    assert.match((await window.dialog('Delete with Data')).detail, /keeps Secret mongodb-root/);
+    assert.match((await window.dialog('Delete with Data')).detail, /Keeps Secret mongodb-root/);
     await untilPasses(async () => assert.equal((await contents()).trim(), 'secret/mongodb-root'), 90_000);
     await welcomes(/^No StatefulSets or DaemonSets/);
     await untilPasses(async () => assert.deepEqual(await window.labels('Nodes'), ["Can't show nodes"]));

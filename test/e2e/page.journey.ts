@@ -111,7 +111,7 @@ journey(
     await window.menuItem('Delete Pod').waitFor();
     await window.milestone('half-with-menu');
     await window.clickMenuItem('Delete Pod');
-    assert.match((await window.dialog('Cancel')).message, /^Delete pod db-0 /);
+    assert.match((await window.dialog('Cancel')).message, /Delete pod db-0 /);
     await assertAccessible(window);
     await window.command('workbench.action.editorLayoutSingle');
     await page.getByRole('button', { name: 'More Actions: db', exact: true }).press('Enter');
@@ -127,7 +127,7 @@ journey(
 
     // A key applies to the focused pod if it can, and otherwise to the set.
     await first.press('Shift+R');
-    assert.match((await window.dialog('Cancel')).message, /^Restart .*db /);
+    assert.match((await window.dialog('Cancel')).message, /Restart db /);
     await page.getByRole('button', { name: 'db-1', exact: true }).press('Shift+L');
     await untilPasses(async () => assert.match((await window.tabs())[0] ?? '', /db-1/));
     await window.command('workbench.action.closeActiveEditor');

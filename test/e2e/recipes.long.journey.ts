@@ -216,7 +216,7 @@ recipe('recipe-weekend', 'stops two databases for the weekend, and patches their
 
   await window.unfold('Nodes');
   await window.menu(realNodeName, 'Drain', 'Nodes');
-  assert.match(await confirm(task, 'Drain'), /will wait for the node/);
+  assert.match(await confirm(task, 'Drain'), /(?:will wait|Waiting) for the node/);
   t.diagnostic(await window.toast(`Node ${realNodeName} is drained`));
   await window.until(realNodeName, /cordoned|drained/i, 60_000, 'Nodes');
   await window.milestone('drained');

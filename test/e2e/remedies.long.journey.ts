@@ -95,7 +95,7 @@ journey(
     await window.row('data-db-1').waitFor();
     await window.menu('data-db-1', 'Replace Volume');
     const question =
-      /^Replace volume claim data-db-1 of pod db-1 in .*\? The old data will no longer be mounted\.$/;
+      /^The old data will no longer be mounted\. Replace volume claim data-db-1 of pod db-1 in /;
     assert.match((await window.dialog('Cancel')).message, question);
     await window.moreActions('db', 'Replace Volume');
     assert.match((await window.dialog('Cancel')).message, question);
@@ -107,7 +107,7 @@ journey(
     await window.milestone('replace-volume');
     const { message, detail } = await window.dialog('Replace');
     assert.match(message, question);
-    assert.match(detail, /data-db-1 starts empty\. db-1 must get its data back from its peers/);
+    assert.match(detail, /data-db-1 starts empty\.[^]*db-1 must get its data back from its peers/);
     await window.until('db', /^2\/2 ready/);
     assert.match(JSON.stringify(await cluster.get('pv', 'disk-in-c')), /"phase":"Released"/);
     await cluster.patch('node', 'cordoned-1', undefined, { spec: { unschedulable: true } });

@@ -114,7 +114,7 @@ journey(
 
     await window.command('workbench.action.closeActiveEditor');
     await window.palette('Apply Manifest');
-    assert.match((await window.dialog('Apply')).detail, /creates namespace mongodb, StatefulSet mongodb/);
+    assert.match((await window.dialog('Apply')).detail, /Creates namespace mongodb, StatefulSet mongodb/);
     await window.until('mongodb-2', /^Ready/);
     await window.milestone('applied');
   },

@@ -54,7 +54,7 @@ journey(
     await window.palette('Apply Manifest');
     const second = await window.dialog('Apply');
     assert.equal(second.message, 'Apply mongodb2.yaml to kube-sets?');
-    assert.match(second.detail, /^This creates namespace mongodb2/);
+    assert.match(second.detail, /^Creates namespace mongodb2/);
     await window.until('mongodb2-0', /^Ready/, START_TIMEOUT_MS);
     await assertReadable(client);
 
@@ -67,7 +67,7 @@ journey(
     assert.notEqual(await defaultButton.innerText(), 'Apply');
     await window.milestone('lost-secret');
     const changed = await window.dialog('Cancel');
-    assert.match(changed.message, /The new password may not open the existing data\.$/);
+    assert.match(changed.message, /^The new password may not open the existing data\./);
     const literal = `--from-literal=password=${password}`;
     await cluster.must(['-n', 'mongodb', 'create', 'secret', 'generic', 'mongodb-root', literal]);
     await window.palette('Apply Manifest');

@@ -52,8 +52,8 @@ journey(
     for (const set of Object.keys(specs)) {
       const [stuck, healthy] = [await dialogOf(set, 'stuck'), await dialogOf(set, 'healthy')];
       for (const text of [stuck, healthy]) {
-        assert.match(text, /^Delete pod .*\? .*won't come back/);
-        assert.doesNotMatch(text, /(?:deletes|re-creates) (?:\d+ pods|pods|the \w+ pods)|can't finish/);
+        assert.match(text, /^.*won't come back.* Delete pod .*\?/);
+        assert.doesNotMatch(text, /(?:Deletes|Re-creates) (?:\d+ pods|pods|the \w+ pods)|can't finish/);
       }
       assert.match(stuck, /If .*, the rollout goes on\./);
       if (set === 'ledger') assert.doesNotMatch(stuck, /ledger-[01]/);

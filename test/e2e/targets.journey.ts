@@ -149,7 +149,7 @@ journey(
     await lens('web in prod: 1/1 ready').waitFor();
     await window.milestone('patch');
     await lens('Restart').click();
-    assert.match((await window.dialog('Restart')).message, /web in east \(namespace prod\)/);
+    assert.match((await window.dialog('Restart')).message, /web in east\/prod/);
     await changed('east/prod/web');
 
     await lens(/web in prod/).click();
@@ -163,10 +163,7 @@ journey(
     await applyButton.click();
     await page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('apply');
-    assert.equal(
-      (await window.dialog('Apply')).message,
-      'Apply kustomization overlays/prod to east (namespace prod)?',
-    );
+    assert.equal((await window.dialog('Apply')).message, 'Apply kustomization overlays/prod to east/prod?');
     await changed('east/prod/settings', 'east/prod/web');
     await east.must(['diff', '-k', join(window.folder, 'overlays/prod')]);
     await applyButton.click();
@@ -197,7 +194,7 @@ journey(
     await window.cursorAt('kind: StatefulSet');
     await window.quickFix(/Delete Pod…/);
     await window.choose('web-1');
-    assert.match((await window.dialog('Cancel')).message, /web-1 in east \(namespace prod\)/);
+    assert.match((await window.dialog('Cancel')).message, /web-1 in east\/prod/);
 
     // A diff keeps its cluster and namespace. It applies the file, without the mask and the live replicas.
     await window.closeEditors();
@@ -207,7 +204,7 @@ journey(
     await window.choose('west');
     await untilPasses(async () => assert.match(await window.headline(), /west/));
     await applyButton.click();
-    assert.match((await window.dialog('Apply')).message, /^Apply app\.yaml to east \(namespace staging\)\?/);
+    assert.match((await window.dialog('Apply')).message, /Apply app\.yaml to east\/staging\?/);
     await changed('east/staging/app', 'east/staging/login');
     await east.must(['diff', '-n', 'staging', '-f', join(window.folder, 'app.yaml')]);
     await window.palette('Apply Manifest');
@@ -231,10 +228,7 @@ journey(
     await page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('delete');
     const { message } = await window.dialog('Delete');
-    assert.match(
-      message,
-      /^Delete 2 objects of kustomization overlays\/staging in west \(namespace staging\)\?/,
-    );
+    assert.match(message, /Delete 2 objects of kustomization overlays\/staging in west\/staging\?/);
     await changed('west/staging/settings', 'west/staging/web');
     await window.noToasts();
   },

@@ -89,7 +89,7 @@ async function useKeyboard({ window }: Journey): Promise<void> {
   const expectDialog = async (title: string): Promise<void> => {
     await page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('dialog');
-    assert.match((await window.dialog('Cancel')).message, new RegExp(`^${title} in `));
+    assert.match((await window.dialog('Cancel')).message, new RegExp(`(?:^|\\. )${title} in `));
   };
   await window.palette('Port Forward');
   await page.getByPlaceholder(search).fill(`${alertmanager}-1`);
@@ -123,7 +123,7 @@ async function useKeyboard({ window }: Journey): Promise<void> {
   await window.accept();
   await expectDialog(`Delete pod ${alertmanager}-1`);
   await tree.press('Shift+R');
-  await expectDialog(`Restart the pods of StatefulSet ${alertmanager}`);
+  await expectDialog(`Restart ${alertmanager}`);
 }
 
 async function setShortening(window: JourneyWindow, isOn: boolean): Promise<void> {

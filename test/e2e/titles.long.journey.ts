@@ -57,18 +57,18 @@ journey(namespace, 'the title alone shows which dialogs are dangerous', {}, asyn
 
   await window.moreActions('cart', 'Delete Workload');
   await window.choose('Delete, Keep Claims');
-  await check('delete', /\? The pods won't come back\.$/, 'Show Plan');
+  await check('delete', /^The pods of cart won't come back\. Delete /, 'Show Plan');
   await window.moreActions('cart', 'Delete Workload');
   await window.choose('Delete with Data');
-  await check('lose-data', /\? .*data/i, 'Show Plan');
+  await check('lose-data', /^cart will lose data\. Delete /, 'Show Plan');
   await start('Scale', 'zookeeper');
   await window.type('1');
-  await check('lose-quorum', /\? zookeeper will lose its quorum\.$/, 'Show Plan');
+  await check('lose-quorum', /^zookeeper will lose its quorum\. Scale /, 'Show Plan');
   await here.quota({ pods: '1' });
   await start('Delete Pod', 'cart', 'cart-2');
   await check(
     'no-successor',
-    /\? cart-2 won't come back, because the quota for pods is too low\.$/,
+    /^cart-2 won't come back, because the quota for pods is too low\. Delete /,
     'Show Plan',
   );
 });

@@ -112,7 +112,7 @@ journey(
       assert.match(asked.message, /Apply mongodb\.yaml to kube-sets\?$/);
       assert.match(
         asked.detail,
-        /^This creates .*StatefulSet mongodb[^]* generates a random password in Secret mongodb-root\.$/,
+        /^Creates .*StatefulSet mongodb[^]* generates a random password in Secret mongodb-root\./,
       );
 
       // The pods appear in order, including those that don't exist yet.
@@ -171,8 +171,8 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('delete-pod');
     const warned = await window.dialog('Delete');
-    assert.match(warned.message, /Delete pod mongodb-0 in kube-sets \(namespace mongodb\)\?$/);
-    assert.match(warned.detail, /This re-creates pod mongodb-0, and keeps volume claim \S+-mongodb-0/);
+    assert.match(warned.message, /Delete pod mongodb-0 in kube-sets\/mongodb\?$/);
+    assert.match(warned.detail, /Re-creates pod mongodb-0\..*\sKeeps volume claim \S+-mongodb-0/);
     await window.until('mongodb-0', /re-created in/, 60_000);
     await window.milestone('back');
     const second = await identity(cluster, 'mongodb-0', 'mongodb');
@@ -281,7 +281,7 @@ async function assertDataSurvives(
   const oldUid = await podUid();
   await deletePod();
   const { detail } = await window.dialog('Delete');
-  assert.match(detail, /^This re-creates pod mongodb-0, and keeps volume claim/);
+  assert.match(detail, /^Re-creates pod mongodb-0\..*\sKeeps volume claim/);
   await untilPasses(async () => assert.notEqual(await podUid(), oldUid));
   await untilPasses(async () => assert.ok(await orders.findOne({ _id: insertedId })));
   await window.until('mongodb-0', /re-created in/);
@@ -314,7 +314,7 @@ journey(
       await runOnFolder(window, 'Apply Manifest');
       const { message, detail } = await window.dialog('Apply');
       assert.equal(message, 'Apply 7 objects to kube-sets?');
-      assert.match(detail, /^This creates .*\s+The volumes are new and empty\.$/);
+      assert.match(detail, /^Creates .*\s+The volumes are new and empty\.$/);
       await window.until('fluentd', /^([1-9])\/\1 ready/);
       await window.until('mongodb', /^2\/2 ready/);
       await untilNamespacesReady(window);
@@ -347,7 +347,7 @@ journey(
     assert.equal(lightbulb.actions.length, 8, lightbulb.actions.join('\n'));
     assert.deepEqual([...tree.warnings, ...lightbulb.warnings], []);
     assert.equal(cleanUp.warnings.length, 1, cleanUp.warnings.join('\n'));
-    assert.match(cleanUp.warnings.join(), /Delete .*Data will be lost/);
+    assert.match(cleanUp.warnings.join(), /mongodb will lose data\. Delete /);
     assert.doesNotMatch(cleanUp.warnings.join(), /can't predict/);
   },
 );

@@ -105,6 +105,6 @@ journey(
     await clickInStep(window, 'apply', 'Apply Manifest');
     const { message, detail } = await window.dialog('Cancel');
     assert.match(message, /^Apply mongodb2\.yaml/);
-    assert.match(detail, /creates namespace mongodb2/);
+    assert.match(detail, /Creates namespace mongodb2/);
   },
 );

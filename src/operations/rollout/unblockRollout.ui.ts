@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
+import { fittingLines } from '../../base/shortened.ts';
 import { cancelled } from '../../base/errors.ts';
 import { showDialog } from '../../host/notify.ts';
 import { selectedSet } from '../../host/pickers.ts';
-import { fittingLines } from '../../plans/dialog/dialogText.ts';
 import { kindsText } from '../../plans/model/kindsText.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 import { stepObjects } from '../../plans/model/refs.ts';

@@ -1,7 +1,6 @@
 // A dialog has the worst outcome in its title, a line for each further kind, and the way out at its end.
 import * as l10n from '@vscode/l10n';
-import { listText } from '../../base/listText.ts';
-import { visible } from '../../base/visible.ts';
+import { shortened } from '../../base/shortened.ts';
 import { namesText } from '../model/changeText.ts';
 import type { Plan } from '../plan.ts';
 import { effectLines, type Known } from './effectsText.ts';
@@ -12,7 +11,6 @@ import { commonNamespace, podsReturn } from '../planFacts.ts';
 import { sentences } from './riskType.ts';
 
 // A native dialog doesn't scroll. Lengths are in characters.
-const MAX_LINE_LENGTH = 350;
 const MAX_QUESTION_LENGTH = 240;
 const MAX_HEADLINE_LENGTH = 160;
 const MAX_PLACE_NAME_LENGTH = 50;
@@ -20,7 +18,6 @@ const MAX_TITLE_NAMES = 3;
 const MAX_NAMES = 8;
 /** With more outcomes than this, a list has only their names. */
 const MAX_ASIDES = 3;
-const MAX_LIST_LINES = 4;
 
 /** Returns where a plan makes its changes, such as `prod/shop`. */
 export function describePlace(plan: Plan, label: string): string {
@@ -121,7 +118,7 @@ export function dialogText(plan: Plan, { news = [], note, known = {} }: TextOpti
     ...linesOf('managed', 'wayOut'),
     advised?.wayOut,
   ];
-  return lines.flatMap((line) => (line ? shortened(line, MAX_LINE_LENGTH) : []));
+  return lines.flatMap((line) => (line ? shortened(line) : []));
 }
 
 /** Returns whether the question, an extra or the effects already say it. */
@@ -152,7 +149,7 @@ function listLines(kind: OutcomeKind, outcomes: readonly Outcome[], title?: Titl
     return one.aside ? `${text} (${one.aside})` : text;
   });
   const hasAsides = outcomes.length <= MAX_ASIDES && outcomes.some(({ aside }) => aside);
-  const list = hasAsides ? listText([...new Set(items)], 0) : namesText(names, MAX_NAMES);
+  const list = hasAsides ? [...new Set(items)].join(', ') : namesText(names, MAX_NAMES);
   const line = labeled(kind, list || (first?.message ?? ''));
   const { wayOut } = outcomes.includes(advised as Outcome) ? {} : (outcomes.find((one) => one.wayOut) ?? {});
   return { lines: [wayOut ? `${line}. ${wayOut}` : line], hidden: 0 };
@@ -191,21 +188,4 @@ function sentenceLines(
 function newsText([gravest, ...others]: readonly string[]): string | undefined {
   if (gravest === undefined) return undefined;
   return others.length === 0 ? l10n.t('New: {0}', gravest) : l10n.t('New: {0} More has changed.', gravest);
-}
-
-/** Returns as much of a list as fits in a dialog, and counts the rest. */
-export function fittingLines(lines: readonly string[]): readonly string[] {
-  const shown = lines.slice(0, lines.length > MAX_LIST_LINES ? MAX_LIST_LINES - 1 : MAX_LIST_LINES);
-  const hiddenCount = lines.length - shown.length;
-  const result = shown.map((line) => shortened(line, MAX_LINE_LENGTH));
-  return hiddenCount > 0 ? [...result, l10n.t('and {0} more', hiddenCount)] : result;
-}
-
-/** Cuts words from the middle, because texts end with a count, a remedy or the cluster. */
-function shortened(text: string, length: number): string {
-  const line = visible(text);
-  if (line.length <= length) return line;
-  const half = Math.floor((length - 1) / 2);
-  const [start, end] = [line.slice(0, half), line.slice(-half)];
-  return `${start.slice(0, start.lastIndexOf(' ') + 1) || start}…${end.slice(Math.max(0, end.indexOf(' ')))}`;
 }

@@ -61,7 +61,12 @@ export function effectLines(plan: Plan, outcomes: readonly Outcome[], known: Kno
   const withAction = (wanted: DescribedEffect['action'], condition?: 'change'): readonly DescribedEffect[] =>
     shown.filter((effect) => effect.action === wanted && effect.condition === condition && !isChange(effect));
 
-  const deleted = textOf(withAction('delete').filter((effect) => !isAmong(asked, effect)));
+  const isSelected = ({ kind, namespace, name }: ObjectRef): boolean =>
+    selected.length > 1 &&
+    selected.some((one) => one.name === name && one.namespace === namespace && (one.kind ?? kind) === kind);
+  const deleted = textOf(withAction('delete').filter((one) => !isAmong(asked, one) && !isSelected(one)));
+  const restarted = withAction('recreate');
+  const restartedText = restarted.some(isSelected) ? l10n.t('{0} pods', restarted.length) : textOf(restarted);
   const [created, kept] = [textOf(withAction('create'), true), textOf(keptObjects(plan), true)];
   const [deletedLater, restartedLater, createdLater] = (['delete', 'recreate', 'create'] as const).map(
     (action) => textOf(withAction(action, 'change'), action === 'create'),
@@ -71,7 +76,7 @@ export function effectLines(plan: Plan, outcomes: readonly Outcome[], known: Kno
     selectionText(selected),
     deletionText(deleted, asked),
     changesText(plan, shown.filter(isChange), known, textOf),
-    restartText(plan, withAction('recreate'), outcomes),
+    restartText(plan, restarted, restartedText, outcomes),
     kept && l10n.t('Keeps {0}.', kept),
     sentences(
       created && l10n.t('Creates {0}.', created),
@@ -151,37 +156,37 @@ function changesText(
   return parts.length > 0 ? l10n.t('Changes: {0}', listText(parts, hiddenCount)) : '';
 }
 
-/** Says which pods restart, and how many stay ready unless an outcome does. */
-function restartText(plan: Plan, pods: readonly DescribedEffect[], outcomes: readonly Outcome[]): string {
-  const [first, second] = pods;
+/** Says which pods restart, and how many stay ready unless an outcome does. `list` names the pods. */
+function restartText(
+  plan: Plan,
+  pods: readonly DescribedEffect[],
+  list: string,
+  outcomes: readonly Outcome[],
+): string {
   const replaced = plan.extras.find(({ type }) => type === 'replacePods')?.names ?? [];
   if (pods.every(({ name }) => replaced.includes(name)) || hasRisk(plan, 'stopped-meanwhile')) return '';
-  const list = kindsText(pods, { maxNames: MAX_NAMES, maxLength: MAX_LIST_LENGTH });
-  if (!isReturnChecked(plan)) return l10n.t('Deletes {0} for re-creation.', list);
-  const workloads = workloadsOf(plan, pods);
-  if (workloads.length > 1) {
-    const names = namesText(
-      workloads.map(({ name }) => name),
-      MAX_NAMES,
-    );
-    return sentences(
-      l10n.t('{0} pods of {1} restart.', pods.length, names),
-      stayUpText(plan.availability, outcomes),
-    );
-  }
-  const keys = workloads.map(workloadKey);
+  const text = isReturnChecked(plan)
+    ? l10n.t('Re-creates {0}.', list)
+    : l10n.t('Deletes {0} for re-creation.', list);
+  const keys = workloadsOf(plan, pods).map(workloadKey);
+  if (keys.length > 1) return sentences(text, stayUpText(plan.availability, outcomes));
   const { now = 0, fewest = 0 } = plan.availability.find(({ set }) => keys.includes(workloadKey(set))) ?? {};
   // The outage of a single pod says it all.
-  if (!second && now === 1 && fewest === 0 && hasRisk(plan, 'no-ready-pod')) return '';
+  if (pods.length === 1 && now === 1 && fewest === 0 && isReturnChecked(plan)) return '';
   const isStated = fewest === 0 || fewest >= now || hasRisk(plan, 'majority', 'half-ready');
-  const takesTurns = second && now - fewest === 1 && now >= pods.length;
-  let text = l10n.t('Re-creates {0}.', list);
-  if (takesTurns)
-    text =
-      first?.node === undefined
-        ? l10n.t('{0} pods restart one at a time.', pods.length)
-        : l10n.t('{0} pods restart one node at a time.', pods.length);
-  return sentences(text, !isStated && readyText(fewest));
+  const turns = now - fewest === 1 && now >= pods.length && turnsText(plan, pods);
+  return sentences(turns || text, !isStated && readyText(fewest));
+}
+
+/** Delete Pod takes all its pods at once, which costs only one ready pod if the others aren't ready. */
+function turnsText(plan: Plan, [first, ...others]: readonly DescribedEffect[]): string {
+  const deletesAtOnce =
+    plan.steps.some(({ type }) => type === 'deletePod') &&
+    !plan.extras.some(({ type }) => type === 'restartPods');
+  if (others.length === 0 || deletesAtOnce || !isReturnChecked(plan)) return '';
+  return first?.node === undefined
+    ? l10n.t('{0} pods restart one at a time.', others.length + 1)
+    : l10n.t('{0} pods restart one node at a time.', others.length + 1);
 }
 
 export function readyText(fewest: number): string {
@@ -203,11 +208,17 @@ function stayUpText(sets: Plan['availability'], outcomes: readonly Outcome[]): s
   return length === 1 ? l10n.t('1 other workload stays up.') : l10n.t('{0} other workloads stay up.', length);
 }
 
-function evictionText(plan: Plan, { isCordoned, held, sets }: Drain, outcomes: readonly Outcome[]): string {
+function evictionText(
+  plan: Plan,
+  { isCordoned, held, sets, doubt }: Drain,
+  outcomes: readonly Outcome[],
+): string {
   const count = stepObjects(plan.steps, 'evictPod').length;
   if (count === 0) return isCordoned ? l10n.t('This evicts no pod.') : l10n.t('This only cordons the node.');
-  let text = held.length > 0 ? l10n.t('Evicts up to {0} pods.', count) : l10n.t('Evicts {0} pods.', count);
-  if (count === 1) text = l10n.t('Evicts 1 pod.');
+  const all = count === 1 ? l10n.t('1 pod') : l10n.t('{0} pods', count);
+  const pods = held.length > 0 && count > 1 ? l10n.t('up to {0}', all) : all;
+  const isCertain = !doubt && !hasRisk(plan, 'drain-blocked');
+  const text = isCertain ? l10n.t('Evicts {0}, and will finish.', pods) : l10n.t('Evicts {0}.', pods);
   return sentences(text, stayUpText(sets, outcomes));
 }
 

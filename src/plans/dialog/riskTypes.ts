@@ -114,17 +114,22 @@ function asConditional({
   condition,
   headline,
   message,
-  outcome: { kind } = {},
+  outcome: { kind, reason = message, wayOut } = {},
 }: DescribedRisk): Pick<DescribedRisk, 'level' | 'headline' | 'message' | 'outcome'> {
   const conditional = (text: string): string =>
     condition === 'change'
       ? l10n.t('If the change goes on: {0}', text)
       : l10n.t('If the rollout goes on: {0}', text);
+  const dataOutcome: Wording = {
+    kind: kind === 'filesLost' || kind === 'warning' ? 'warning' : 'dataAtRisk',
+    reason: headline ? reason : conditional(kind === 'filesLost' ? message : reason),
+    wayOut,
+  };
   const isDetail = condition === 'rollout' && level !== 'data';
   return {
     level: isDetail ? 'detail' : level,
     headline: level === 'data' ? headline && conditional(headline) : undefined,
     message: conditional(message),
-    outcome: kind === 'filesLost' ? { kind: 'warning' } : undefined,
+    outcome: level === 'data' ? dataOutcome : undefined,
   };
 }

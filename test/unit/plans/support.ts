@@ -8,6 +8,7 @@ import { findRisks } from '../../../src/plans/risks/risks.ts';
 import { simulate } from '../../../src/plans/simulation/simulate.worker.ts';
 import type { Step } from '../../../src/plans/steps/table.worker.ts';
 import { planWith } from '../operations/support.ts';
+import { findWorkloads } from '../../../src/plans/model/workloads.ts';
 import { describeRisks } from '../../../src/plans/dialog/riskTypes.ts';
 import type { Plan } from '../../../src/plans/plan.ts';
 import { describeEffects } from '../../../src/plans/plan.worker.ts';
@@ -115,6 +116,7 @@ export function predicted(
     steps,
     effects: describeEffects(effects),
     availability: prediction.healed.availability,
+    workloads: findWorkloads(outcome.healed.model, effects),
     risks: describeRisks(findRisks(prediction)),
   });
 }

@@ -5,6 +5,7 @@ import { CancellationTokenSource } from 'vscode-jsonrpc';
 import { exclusiveCluster } from '../../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../../dev/cluster/kwok.ts';
 import { planProgress, planRequests } from '../../../../src/operations/protocol.ts';
+import { assertReadableDialog } from '../../../support/dialogRules.ts';
 import { dialogText } from '../../../../src/plans/dialog/dialogText.ts';
 import type { Plan, RunResult } from '../../../../src/plans/plan.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
@@ -231,10 +232,11 @@ test(`drains end as predicted, with seed ${seed}`, { concurrency: 8 }, async (t)
     const fewest = pool.countFewest([...now.keys()]);
     const before = pool.view.all('Pod').map(({ metadata }) => metadata.uid);
     try {
+      assertReadableDialog(plan);
       const hasEnded = await drain(pool, plan, isPlain);
       outcomes.push(`${verdictOf(plan)}, and ${hasEnded ? 'did' : "didn't"}`);
       const left = new Set(pool.view.all('Pod').map(({ metadata }) => metadata.uid));
-      const counted = Number(/evicts (?:up to )?(\d+)/.exec(dialogText(plan).join())?.[1] ?? 0);
+      const counted = Number(/Evicts (?:up to )?(\d+)/.exec(dialogText(plan).join())?.[1] ?? 0);
       assert.ok(before.filter((uid) => !left.has(uid)).length <= counted, 'the number of evictions');
       for (const [name, count] of fewest) {
         const minimum = Math.min(

@@ -1,3 +1,4 @@
+import { brokenDialogRules } from '../../../support/dialogRules.ts';
 import { dialogText, dialogTitle } from '../../../../src/plans/dialog/dialogText.ts';
 import type { DescribedEffect, Plan } from '../../../../src/plans/plan.ts';
 import { ordinalOf, type PodOnServer, type SetOnServer } from '../../walk/setOnServer.ts';
@@ -95,11 +96,12 @@ function* warnings(change: Change): Iterable<string> {
     gone(change).some((old) => old.isReady && memberOf(old) === memberOf(pod));
   const isLost = added(change).some((pod) => !pod.isReady && wasServed(pod));
   const title = dialogTitle('', plan);
-  if (isLost && !/come back|No pod/.test(title)) yield "a ready pod doesn't come back, but the title is calm";
+  if (isLost && !/come back|goes down|is down/.test(title))
+    yield "a ready pod doesn't come back, but the title is calm";
   if (isRandom(change)) return;
   const staying = before.pods.filter((pod) => pod.isReady && !gone(change).includes(pod));
   const statements = dialogText(plan).flatMap(
-    (line) => line.match(/(?:This|It|and) (?:also )?(?:deletes|re-creates) .*?(?=, and |\.$)/g) ?? [],
+    (line) => line.match(/^(?:Deletes|Re-creates) .*?(?=\.(?: |$))/g) ?? [],
   );
   const claims = [...statements, ...(title.includes('come back') ? [title] : [])];
   for (const { name } of staying)
@@ -132,7 +134,8 @@ function* downgrades(change: Change): Iterable<string> {
 }
 
 export function differences(change: Change): readonly string[] {
-  return [deletions, revisions, warnings, downgrades].flatMap((check) => [...check(change)]);
+  const checks = [deletions, revisions, warnings, downgrades];
+  return [...checks.flatMap((check) => [...check(change)]), ...brokenDialogRules(change.plan)];
 }
 
 /** Returns what a failure shows of a change. */

@@ -1,25 +1,25 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  dialogText,
-  dialogTitle,
-  fittingLines,
-  describePlace,
-} from '../../../../src/plans/dialog/dialogText.ts';
+import { fittingLines } from '../../../../src/base/shortened.ts';
+import { alarms, describePlace, dialogText, dialogTitle } from '../../../../src/plans/dialog/dialogText.ts';
+import { isDangerous } from '../../../../src/plans/dialog/outcomes.ts';
 import { summarizePlan } from '../../../../src/plans/dialog/planText.ts';
-import { planWith, podObject, risk } from '../../operations/support.ts';
-import { describeRisks } from '../../../../src/plans/dialog/riskTypes.ts';
+import { describeRisks, type Risk } from '../../../../src/plans/dialog/riskTypes.ts';
 import { describeChanges } from '../../../../src/plans/model/changeText.ts';
 import { diff } from '../../../../src/plans/model/diff.ts';
-import type { DescribedEffect } from '../../../../src/plans/plan.ts';
+import type { DescribedEffect, Plan } from '../../../../src/plans/plan.ts';
+import { assertReadableDialog } from '../../../support/dialogRules.ts';
+import { planWith, podObject, risk } from '../../operations/support.ts';
+import { predicted, restart, scale, statefulSet } from '../support.ts';
 
 const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', namespace: 'shop', name: 'db' } as const;
-const scale = { known: { paths: ['spec.replicas'] } };
+const claim = (name: string) => ({ ...podObject(name), kind: 'PersistentVolumeClaim' });
 const deletion = (name: string): DescribedEffect => ({
   ...podObject(name),
   action: 'delete',
   losesData: false,
 });
+const scaledDown = (name: string): DescribedEffect => ({ ...deletion(name), cause: 'controller' });
 const change = (name: string, path: string): DescribedEffect => ({
   ...set,
   name,
@@ -27,67 +27,159 @@ const change = (name: string, path: string): DescribedEffect => ({
   losesData: false,
   changes: [{ path, from: '2', to: '1' }],
 });
+const down = (name: string, isTemporary = false): Risk => ({
+  code: 'no-ready-pod',
+  kind: set.kind,
+  set: name,
+  isTemporary,
+});
+const noQuorum = (name: string): Risk => ({ code: 'majority', set: name, ready: 1, members: 3, peers: [] });
+const helm = (name: string): Risk => ({
+  code: 'managed',
+  manager: { type: 'helm', kind: '', name },
+  action: 'update',
+});
+const upgrade = (name: string): Risk => ({
+  code: 'database-version',
+  namespace: 'shop',
+  set: name,
+  title: 'PostgreSQL',
+  writer: 'postgres:16',
+  reader: 'postgres:17',
+  change: { type: 'version', from: '16', to: '17', isUpgrade: true },
+  upgradeTool: 'pg_upgrade',
+  suggestsHold: false,
+});
+const withRisks = (...risks: readonly Risk[]): Plan => planWith({ risks: describeRisks(risks) });
+const whole = (plan: Plan): readonly string[] => [dialogTitle('Go on?', plan), ...dialogText(plan)];
 
-test('says what a routine change deletes and keeps, and then its remarks', () => {
-  const plan = planWith({
-    effects: [change('db', 'spec.replicas'), deletion('db-1')],
-    kept: [{ ...podObject('data-db-1'), kind: 'PersistentVolumeClaim' }],
-    risks: [risk('other', 'managed', 'Managed by Helm.')],
-  });
-  assert.deepEqual(dialogText(plan, scale), [
-    'This deletes pod db-1, and keeps volume claim data-db-1.',
-    'Managed by Helm.',
+test('has the worst outcome in the title, and a line for each further kind, in any order of the risks', () => {
+  const risks: readonly Risk[] = [
+    helm('shop'),
+    { code: 'empty-dir', name: 'gateway', volumes: ['storage'], hasClaims: false },
+    noQuorum('redis'),
+    {
+      code: 'drain-blocked',
+      type: 'budget',
+      budget: 'zk',
+      awaited: [],
+      isDeadlock: false,
+      objects: [podObject('zk-1')],
+    },
+    down('billing', true),
+  ];
+  for (const plan of [withRisks(...risks), withRisks(...risks.toReversed())]) {
+    assert.deepEqual(whole(plan), [
+      'billing is down until a new pod is ready. Go on?',
+      'Blocked: zk-1 (by its budget)',
+      'No quorum: redis (1 of 3 ready)',
+      'Files lost: gateway (emptyDir storage)',
+      'Helm release shop may undo this.',
+    ]);
+    assertReadableDialog(plan);
+  }
+});
+
+test("a database's emptyDir is worse than an outage", () => {
+  const lost: Risk = {
+    code: 'empty-dir',
+    name: 'cache',
+    volumes: ['data'],
+    hasClaims: false,
+    isDatabase: true,
+  };
+  const [title, , outage] = whole(withRisks(down('web'), lost));
+  assert.deepEqual([title, outage], ['cache will lose data. Go on?', 'Down: web']);
+});
+
+test('names several workloads with the same outcome once', () => {
+  assert.deepEqual(whole(withRisks(down('a'), down('b'), helm('a'), helm('b'))), [
+    'a, b go down. Go on?',
+    'Helm release a may undo this. Likewise: Helm release b.',
+  ]);
+  assert.deepEqual(whole(withRisks(...['a', 'b', 'c', 'd', 'e'].map((name) => down(name)))), [
+    'a, b, c and 2 more go down. Go on?',
+    'Down: a, b, c, d, e',
+  ]);
+  assert.deepEqual(whole(withRisks(down('a', true), down('b'))), [
+    'b goes down. Go on?',
+    'Down: b, a (until a new pod is ready)',
+  ]);
+});
+
+test('keeps the advice of each database, and ends with that of the worst', () => {
+  const advice = 'A new major version needs a dump or pg_upgrade. Back up the data first.';
+  assert.deepEqual(whole(withRisks(helm('shop'), down('a', true), upgrade('a'), upgrade('b'))), [
+    "PostgreSQL 17 can't use the existing data of a. Go on?",
+    'This upgrades a from PostgreSQL 16 to 17.',
+    `Data at risk: PostgreSQL 17 can't use the existing data of b. This upgrades b from PostgreSQL 16 to 17. ${advice}`,
+    'Down: a (until a new pod is ready)',
+    'Helm release shop may undo this.',
+    advice,
+  ]);
+});
+
+test('shows no remark while a danger is left to Show Plan, and names the workloads of that danger', () => {
+  const lines = dialogText(withRisks(helm('shop'), ...['a', 'b', 'c', 'd', 'e', 'f'].map(upgrade)));
+  assert.deepEqual(lines.slice(-3, -1), ['Data at risk: e, f', 'Show Plan has 3 more.']);
+  assert.doesNotMatch(lines.join(), /Helm/);
+});
+
+test('only a danger has the warning icon, whatever Enter confirms', () => {
+  const extras = [{ type: 'restartPods', names: ['db-0'] }] as const;
+  const plans = {
+    helm: withRisks(helm('shop')),
+    extra: planWith({ extras }),
+    scaleDown: planWith({ effects: [scaledDown('db-1')] }),
+    outage: withRisks(down('db')),
+    quorum: withRisks(noQuorum('db')),
+    data: withRisks(upgrade('db')),
+  };
+  const having = (check: (plan: Plan) => boolean) =>
+    Object.entries(plans).flatMap(([name, plan]) => (check(plan) ? name : []));
+  assert.deepEqual(having(alarms), ['outage', 'quorum', 'data']);
+  assert.deepEqual(having(isDangerous), ['extra', 'outage', 'quorum', 'data']);
+});
+
+test('says that pods take turns only if they do', () => {
+  assert.deepEqual(dialogText(predicted(statefulSet(), restart)), [
+    '3 pods restart one at a time. At least 2 pods stay ready.',
+  ]);
+  const deleting = predicted(
+    statefulSet({ pods: 5, unready: [1], spec: { podManagementPolicy: 'Parallel' } }),
+    () =>
+      ['db-0', 'db-1'].map((name) => ({
+        type: 'deletePod',
+        extra: false,
+        object: { ...podObject(name), uid: name },
+      })),
+  );
+  assert.match(dialogText(deleting).join(), /Re-creates pods db-0, db-1\. At least 3/);
+});
+
+test('says what a scale-down deletes, changes and keeps', () => {
+  const plan = { ...predicted(statefulSet(), scale(2)), kept: [claim('data-db-2')] };
+  assert.deepEqual(dialogText(plan, { known: { changed: set } }), [
+    'Deletes pod db-2.',
+    'Changes: replicas 3 → 2',
+    'Keeps volume claim data-db-2.',
+  ]);
+});
+
+test('says that an added pod gets its earlier data', () => {
+  const effects = [{ ...deletion('db-2'), action: 'create' }] as const;
+  assert.deepEqual(dialogText(planWith({ effects, reusedClaims: [claim('data-db-2')] })), [
+    'Creates pod db-2. The earlier data in data-db-2 is used again.',
   ]);
 });
 
 test("doesn't mention a kept claim if the data is outside it", () => {
   const plan = planWith({
     effects: [deletion('db-1')],
-    kept: [{ ...podObject('data-db-1'), kind: 'PersistentVolumeClaim' }],
+    kept: [claim('data-db-1')],
     risks: [risk('data', 'container-files', 'The data is lost.')],
   });
-  assert.deepEqual(dialogText(plan), ['The data is lost.', 'This deletes pod db-1.']);
-});
-
-test("doesn't repeat the headline below the title, but has that of another risk", () => {
-  const headline = "db-1 won't come back, because the quota for pods is too low.";
-  const obstacle = { ...risk('availability', 'obstacle', `${headline} Raise the quota.`), headline };
-  const [outage] = describeRisks([
-    { code: 'no-ready-pod', kind: 'StatefulSet', set: 'db', isTemporary: true },
-  ]);
-  const plan = planWith({ risks: [obstacle, outage ?? assert.fail()] });
-  assert.equal(dialogTitle('Delete pod db-1?', plan), `Delete pod db-1? ${headline}`);
-  assert.deepEqual(dialogText(plan, scale), [
-    'Raise the quota.',
-    'No pod of db will be ready. That lasts until a new pod has started.',
-  ]);
-});
-
-test('says if effects or warnings are left out, but never leaves out a deletion', () => {
-  const changes = ['a', 'b', 'c'].map((name) => change(name, `spec.${name}`));
-  const linesWith = (count: number) => {
-    const risks = Array.from({ length: count }, (_, i) =>
-      risk('availability', 'budget', `${'Long '.repeat(40)}${i}.`),
-    );
-    return dialogText(planWith({ effects: [...changes, deletion('db-1')], risks })).slice(3);
-  };
-  const effects = 'This deletes pod db-1, and changes StatefulSet a (a 2 → 1).';
-  assert.deepEqual(linesWith(3), [`${effects} Show Plan has more.`]);
-  assert.deepEqual(linesWith(5), [`${effects} Show Plan has 2 more warnings.`]);
-});
-
-test('keeps all short warnings, and a rollout, before it has remarks', () => {
-  const risks = ['A.', 'B.', 'C.', 'D.', 'E.'].map((text) => risk('data', 'node-not-ready', text));
-  assert.equal(
-    dialogText(planWith({ risks, effects: [deletion('db-1')] })).join(' '),
-    'A. B. C. D. E. This deletes pod db-1.',
-  );
-  const remarks = risks.map(({ message }) => risk('other', 'warning', message));
-  const effects = [
-    change('db', `spec.${'x'.repeat(100)}`),
-    { ...deletion('db-0'), action: 'recreate' } as const,
-  ];
-  assert.equal(dialogText(planWith({ risks: remarks, effects }))[1], 'It re-creates pod db-0.');
+  assert.deepEqual(dialogText(plan), ['The data is lost.', 'Deletes pod db-1.']);
 });
 
 test('an extra hides only its own claim, and a deleted namespace has more than is listed', () => {
@@ -97,21 +189,22 @@ test('an extra hides only its own claim, and a deleted namespace has more than i
     extras: [{ type: 'deleteClaims', names: ['data'] }],
     effects: [own, { ...own, namespace: 'blog' }],
   });
-  assert.equal(dialogText(plan)[1], 'This deletes volume claim blog/data.');
+  assert.equal(dialogText(plan)[1], 'Deletes volume claim blog/data.');
   const known = { deleted: [{ kind: 'Namespace', name: 'shop' }] };
-  assert.deepEqual(dialogText(planWith(), { known }), ['This deletes everything in the namespace.']);
+  assert.deepEqual(dialogText(planWith(), { known }), ['Deletes everything in the namespace.']);
 });
 
 test('names the deletion of an object whose change was the question', () => {
   const plan = planWith({ effects: [{ ...set, action: 'delete', losesData: false, cause: 'owner' }] });
-  assert.deepEqual(dialogText(plan, { known: { changed: set } }), ['This deletes StatefulSet db.']);
+  assert.deepEqual(dialogText(plan, { known: { changed: set } }), ['Deletes StatefulSet db.']);
   assert.deepEqual(dialogText(plan, { known: { deleted: [set] } }), []);
 });
 
 test('names the namespaces in the effects if there are several', () => {
-  const effects = [deletion('db-1'), { ...change('db', 'spec.replicas'), namespace: 'blog' }];
+  const effects = [scaledDown('db-1'), { ...change('db', 'spec.replicas'), namespace: 'blog' }];
   assert.deepEqual(dialogText(planWith({ effects })), [
-    'This deletes pod shop/db-1, and changes StatefulSet blog/db (replicas 2 → 1).',
+    'Deletes pod shop/db-1.',
+    'Changes: StatefulSet blog/db (replicas 2 → 1)',
   ]);
 });
 
@@ -123,27 +216,28 @@ test('fits hundreds of risks with hostile names, and keeps the cluster and the w
     effects: many.map(deletion),
     risks: [
       ...many.map((text) => risk('availability', 'lint', text)),
-      { ...risk('availability', 'majority', 'No majority.'), headline: `${long} will lose its quorum.` },
+      ...describeRisks([noQuorum(long)]),
       ...many.map((text) => risk('other', 'warning', text)),
     ],
   });
   const place = describePlace(plan, `${long}-prod`);
   const title = dialogTitle(`Delete pod ${long} in ${place}?`, plan);
-  assert.match(title, /^Delete pod .*-prod \(namespace .*\)\? .* will lose its quorum\.$/);
-  assert.ok(title.length < 400, title);
+  assert.match(title, /^x.* will lose its quorum\. Delete pod .*-prod\/.*\?$/);
+  assert.ok(title.length <= 401, title);
   const lines = dialogText(plan, { note: long });
-  assert.equal(lines[0], 'No majority.');
-  assert.match(lines.at(-1) ?? '', /^This deletes .* Show Plan has 599 more warnings\.$/);
+  assert.equal(lines[0], 'Ready pods: 1 of 3.');
+  assert.ok(lines.includes('Deletes 300 pods.'));
+  assert.equal(lines.at(-1), 'Show Plan has 597 more.');
   for (const shown of [lines, fittingLines(many)]) {
     const text = shown.join('\n');
-    assert.ok(text.split('\n').length <= 4 && text.length < 1_500, text);
+    assert.ok(text.split('\n').length <= 7 && text.length < 1_500, text);
   }
   assert.equal(fittingLines(many).at(-1), 'and 297 more');
-  assert.equal(summarizePlan(plan).flat().length, plan.risks.length + 1, 'a language model gets all risks');
+  assert.equal(summarizePlan(plan).length, plan.risks.length + 1, 'a language model gets all risks');
 });
 
 test('a lost quorum is worse than a blocked pod, or claims whose volumes are retained', () => {
-  const risks = describeRisks([
+  const plan = withRisks(
     {
       code: 'claims-at-risk',
       rule: 'ownership',
@@ -152,16 +246,16 @@ test('a lost quorum is worse than a blocked pod, or claims whose volumes are ret
       areVolumesKnown: true,
     },
     { code: 'excluded', set: 'agent', nodes: ['n1'] },
-    { code: 'majority', set: 'db', ready: 1, members: 3, peers: [] },
-  ]);
-  assert.equal(dialogTitle('Restart?', planWith({ risks })), 'Restart? db will lose its quorum.');
+    noQuorum('db'),
+  );
+  assert.equal(dialogTitle('Restart?', plan), 'db will lose its quorum. Restart?');
 });
 
 test('a pod without a successor is dangerous, unless its controller no longer needs it', () => {
   const titleWith = (cause: DescribedEffect['cause']) =>
     dialogTitle('Go on?', planWith({ effects: [{ ...deletion('db-1'), cause }] }));
-  assert.equal(titleWith(undefined), "Go on? db-1 won't come back.");
-  assert.equal(titleWith('owner'), "Go on? The pods won't come back.");
+  assert.equal(titleWith(undefined), "db-1 won't come back. Go on?");
+  assert.equal(titleWith('owner'), "db-1 won't come back. Go on?");
   assert.equal(titleWith('controller'), 'Go on?');
 });
 
@@ -170,7 +264,7 @@ test('only a new pod in the same namespace is a successor', () => {
   const titleWith = (namespace: string | undefined) =>
     dialogTitle('Go on?', planWith({ effects: [deleted, { ...deleted, namespace, action: 'create' }] }));
   assert.equal(titleWith(deleted.namespace), 'Go on?');
-  assert.equal(titleWith('other'), "Go on? db-1 won't come back.");
+  assert.equal(titleWith('other'), "db-1 won't come back. Go on?");
 });
 
 test('cuts a list between its items, and counts the rest', () => {
@@ -199,62 +293,62 @@ test("leaves what a role can't check to Show Plan, and promises nothing about it
     ]);
     return dialogText(planWith({ risks, effects: [{ ...deletion('db-0'), action: 'recreate' }] }));
   };
-  assert.deepEqual(linesWith('get secrets'), ['This re-creates pod db-0.']);
-  assert.deepEqual(linesWith('list nodes'), ['This deletes pod db-0 for re-creation.']);
-  assert.deepEqual(linesWith('create pods'), ['This deletes pod db-0 for re-creation.']);
+  assert.deepEqual(linesWith('get secrets'), ['Re-creates pod db-0.']);
+  assert.deepEqual(linesWith('list nodes'), ['Deletes pod db-0 for re-creation.']);
+  assert.deepEqual(linesWith('create pods'), ['Deletes pod db-0 for re-creation.']);
   assert.match(linesWith('list nodes', true).join(), /Couldn't check/);
 });
 
 test('names new claims with random names once', () => {
-  const claim = { ...deletion('agent-*-scratch'), kind: 'PersistentVolumeClaim', action: 'create' } as const;
-  assert.deepEqual(dialogText(planWith({ effects: [claim, claim] })), [
-    'This creates volume claim agent-*-scratch.',
+  const effect = { ...deletion('agent-*-scratch'), kind: 'PersistentVolumeClaim', action: 'create' } as const;
+  assert.deepEqual(dialogText(planWith({ effects: [effect, effect] })), [
+    'Creates volume claim agent-*-scratch.',
   ]);
 });
 
 test("doesn't promise to re-create a blocking pod if its successor has an obstacle", () => {
   const extras = [{ type: 'replacePods', names: ['db-1'] }] as const;
   const risks = [risk('availability', 'obstacle', 'The quota for pods is too low.')];
-  assert.match(dialogText(planWith({ extras })).join(' '), /^Pod db-1 will be re-created/);
-  assert.match(dialogText(planWith({ extras, risks })).join(' '), /^Pod db-1 will be deleted/);
+  assert.match(dialogText(planWith({ extras })).join(' '), /^Also re-creates db-1/);
+  assert.match(dialogText(planWith({ extras, risks })).join(' '), /^Also deletes db-1/);
 });
 
-test('says that nodes are cordoned or uncordoned', () => {
-  const textOf = (...changes: NonNullable<DescribedEffect['changes']>) => {
-    const node = { apiVersion: 'v1', kind: 'Node', action: 'update', losesData: false, changes } as const;
-    return dialogText(planWith({ effects: ['a', 'b'].map((name) => ({ ...node, name })) })).join(' ');
-  };
-  const path = 'spec.unschedulable';
-  assert.equal(textOf({ path, from: '', to: 'true' }), 'This cordons nodes a, b.');
-  assert.equal(textOf({ path, to: '' }), 'This uncordons nodes a, b.');
-  assert.equal(textOf({ path, from: 'true', to: 'false' }), 'This uncordons nodes a, b.');
-  assert.equal(
-    textOf({ path, from: '', to: 'true' }, { path: 'spec.taints' }),
-    'This changes nodes a, b (cordoned; taints).',
-  );
-});
-
-test('has a verb for removed, added and reordered fields', () => {
+test('shows old → new for what matters most, and counts the rest', () => {
   const textOf = (before: object, after: object): string => {
-    const pod = (fields: object) => ({
-      spec: { template: { spec: { containers: [{ name: 'db', ...fields }] } } },
+    const pod = ({ init, ...fields }: { init?: string }) => ({
+      spec: {
+        template: {
+          spec: { initContainers: [{ name: 'init', image: init }], containers: [{ name: 'db', ...fields }] },
+        },
+      },
     });
     const changes = describeChanges(diff(pod(before), pod(after)), set.kind);
     const effects = [{ ...set, action: 'update', losesData: false, changes }] as const;
-    return dialogText(planWith({ effects }), { known: { changed: set } }).join(' ');
+    return dialogText(planWith({ effects }), { known: { changed: set } })
+      .join(' ')
+      .replace('Changes: ', '');
   };
-  const env = (...names: string[]) => ({ env: names.map((name) => ({ name, value: '1' })) });
-  assert.equal(textOf({ command: ['db'] }, { args: ['db'] }), 'This removes command and adds args.');
-  assert.equal(textOf({}, { workingDir: '/data' }), 'This sets workingDir to /data.');
-  assert.equal(textOf({}, { workingDir: '' }), 'This sets workingDir to "".');
+  const env = (value: string, ...names: string[]) => ({ env: names.map((name) => ({ name, value })) });
+  const memory = (amount: string) => ({ resources: { limits: { memory: amount } } });
+  const pinned = (tag: string, digit: string) => ({
+    image: `registry.example.com/library/db${tag}@sha256:${digit.repeat(64)}`,
+  });
+  assert.equal(textOf({ command: ['db'] }, { args: ['db'] }), 'command removed; args added');
+  assert.equal(textOf(env('1', 'A', 'B'), env('1', 'B', 'A')), 'env reordered');
   assert.equal(
-    textOf({}, { command: ['db'], args: ['a'], ...env('A') }),
-    'This adds command, args and 1 more field.',
+    textOf(
+      { args: ['a'], ...memory('384Mi') },
+      { args: ['b'], ...env('1', 'TZ'), workingDir: '/', ...memory('512Mi') },
+    ),
+    'memory limit 384Mi → 512Mi; 3 more fields',
   );
-  assert.equal(textOf(env('A', 'B'), env('B', 'A')), 'This reorders env.');
-  assert.equal(textOf(env('A', 'B', 'C'), env('A')), 'This removes variable B and variable C.');
-  assert.equal(
-    textOf({ image: 'db:1', command: ['db'] }, { image: 'db:2', args: ['db'] }),
-    'This changes image db:1 → db:2, removes command and adds 1 more field.',
+  assert.equal(textOf({ resources: {} }, memory('1Gi')), 'resource limits {memory: 1Gi} added');
+  assert.equal(textOf(pinned(':4.1', 'a'), pinned(':4.2', 'b')), 'image db:4.1 → db:4.2');
+  assert.equal(textOf(pinned('', 'a'), pinned('', 'b')), 'image db@sha256:aaaaaaaa… → db@sha256:bbbbbbbb…');
+  assert.equal(textOf({ init: 'db:1', image: 'db:1' }, { init: 'db:2', image: 'db:2' }), 'image db:1 → db:2');
+  assert.match(
+    textOf({ init: 'tools:1', image: 'db:1' }, { init: 'tools:2', image: 'db:2' }),
+    /^image db:1 → db:2; an init/,
   );
+  assert.equal(textOf(env('old-secret', 'PASSWORD'), env('new-secret', 'PASSWORD')), 'variable PASSWORD');
 });

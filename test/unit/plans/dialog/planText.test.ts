@@ -28,10 +28,10 @@ test('counts 31 claims with long names in the dialog, and lists all in the compl
     const plan = predicted([...statefulSet({ pods: 0 }), ...claims], remove);
     const line = dialogText(plan)[0] ?? '';
     assert.match(line, /^31 volume claims /);
-    assert.match(line, / and 23 more\.$/);
+    assert.match(line, / and 28 more\.$/);
     const text = planText(plan);
     for (const name of names)
-      assert.ok(text.includes(`Delete PersistentVolumeClaim shop/${name} (loses data)`), name);
+      assert.ok(text.includes(`- PersistentVolumeClaim shop/${name} (delete, loses data)`), name);
   }
 });
 
@@ -47,10 +47,31 @@ test('never hides Retain → Delete behind other fields', () => {
     persistentVolumeClaimRetentionPolicy: { whenDeleted: policy, whenScaled: policy },
   });
   const plan = predicted(statefulSet({ spec: spec(1, 'Retain') }), patch(spec(2, 'Delete')));
-  const [data = [], ...others] = summarizePlan(plan);
-  assert.match(data.join('\n'), /whenDeleted: Delete.*\n.*whenScaled: Delete/);
-  assert.match(
-    others.flat().join('\n'),
-    /whenDeleted Retain → Delete; whenScaled Retain → Delete;.*3 more fields/,
-  );
+  const text = summarizePlan(plan).join('\n');
+  assert.match(text, /whenDeleted: Delete.*\n.*whenScaled: Delete/);
+  assert.match(text, /whenDeleted Retain → Delete; whenScaled Retain → Delete; image app:1 → app:2/);
+});
+
+test('has a total, a block for each workload with the worst first, each field once, and the steps last', () => {
+  const [web, ...ofWeb] = statefulSet({ name: 'web', pods: 2 });
+  const [db, ...ofDb] = statefulSet({ pods: 1 });
+  const update = patch({ template: templateWith({ image: 'app:2' }) });
+  const plan = predicted([web, db, ...ofWeb, ...ofDb], () => [update(web), update(db)]);
+  assert.deepEqual(planText(plan).split('\n# Steps\n')[0]?.split('\n'), [
+    'Plan: 2 to change, 3 to re-create.',
+    '',
+    '# StatefulSet shop/db',
+    '  ! Down: StatefulSet db will have no ready pod until a new one has started.',
+    '  ~ StatefulSet db (change)',
+    '      ~ c0: image app:1 → app:2',
+    '  -/+ Pod db-0 (re-create, new revision)',
+    '',
+    '# StatefulSet shop/web',
+    '  ~ StatefulSet web (change)',
+    '      ~ c0: image app:1 → app:2',
+    '  -/+ Pod web-1 (re-create, new revision)',
+    '  -/+ Pod web-0 (re-create, new revision)',
+    '  Ready pods now: 2. At least 1 pod stays ready.',
+    '',
+  ]);
 });

@@ -95,6 +95,8 @@ export class Model {
   readonly changed = new Map<SimulatedObject, ObjectChange>();
   /** The sets whose controllers react, because they or their pods were changed. */
   readonly active = new Set<SetItem>();
+  /** The UIDs of the active sets whose controllers have nothing to do until something changes. */
+  readonly idle = new Set<string>();
   /** Each time that a pod started or stopped serving, in order. */
   readonly timeline: { readonly pod: PodItem; readonly change: 1 | -1 }[] = [];
   readonly waitReasons = new Map<string, WaitReason>();
@@ -282,6 +284,9 @@ export class Model {
   /** Records a change of an object. */
   note(item: SimulatedObject, more: ObjectChange): void {
     this.version++;
+    // The start or end of a pod concerns only its owners. Any other change may concern all sets.
+    if (isPod(item) && !more.changes) for (const { uid } of item.owners) this.idle.delete(uid);
+    else this.idle.clear();
     this.changed.set(item, { ...this.changeOf(item), ...more });
   }
 
@@ -312,6 +317,8 @@ export class Model {
   }
 
   setOwners(item: SimulatedObject, owners: SimulatedObject['owners']): void {
+    if (owners.length !== item.owners.length || owners.some(({ uid }, at) => uid !== item.owners[at]?.uid))
+      this.idle.clear();
     for (const { uid } of item.owners) this.#dependents.delete(uid, item);
     item.owners = owners;
     for (const { uid } of owners) this.#dependents.add(uid, item);

@@ -129,6 +129,7 @@ class ControllerSimulation implements Simulation {
   #sync(): void {
     for (const rollout of this.rollouts) {
       const { set } = rollout;
+      if (this.model.idle.has(set.uid)) continue;
       const isClosed = this.model.named(types.Namespace, undefined, set.namespace ?? '')?.isTerminating;
       if (set.isTerminating || isClosed || isUnchecked(this.model.state, types.Pod, set.namespace)) continue;
       (set.kind === 'StatefulSet' ? syncStatefulSet : syncDaemonSet)(rollout);

@@ -26,7 +26,9 @@ export async function continueRollout(deps: ConfirmDeps, arg?: unknown): Promise
   const { partition, replicas, start, status } = trimStatefulSet(
     await deps.worker.request(planRequests.readSet, { set }),
   );
-  const held = Math.min(partition, replicas);
+  // Without a pending update, as after the rollback of a canary, the partition holds back no pod.
+  const isUpToDate = status.updateRevision === status.currentRevision;
+  const held = isUpToDate ? 0 : Math.min(partition, replicas);
   if (held > 1) await assertPossible(deps, set, [{ type: 'continue', set, pods: 'next' }]);
   const choices = [
     {
@@ -43,8 +45,7 @@ export async function continueRollout(deps: ConfirmDeps, arg?: unknown): Promise
     operation: { type: 'continue', set, pods },
     message: (place) => vscode.l10n.t('Continue the rollout of StatefulSet {0} in {1}?', set.name, place),
     action: vscode.l10n.t('Continue'),
-    ...(pods === 'all' &&
-      status.updateRevision === status.currentRevision && { detail: vscode.l10n.t('This ends the hold.') }),
+    ...(isUpToDate && { detail: vscode.l10n.t('This ends the hold.') }),
     known: () => ({ paths: PARTITION, continuesRollout: true }),
   });
 }

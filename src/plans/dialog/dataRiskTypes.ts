@@ -145,7 +145,7 @@ export const dataRiskTypes = {
     meaning: 'A pod that is stopped for [repair](repair.md) is replaced',
     level: 'data',
     losesData: true,
-    headline: () => l10n.t('This ends a repair.'),
+    headline: () => l10n.t('This ends a repair too early.'),
     message: ({ objects }) =>
       l10n.t(
         'Stopped for repair: {0}. A new pod can start on half-repaired data. Use Finish Repair first.',
@@ -194,7 +194,7 @@ export const dataRiskTypes = {
     level: 'data',
     losesData: true,
     headline: ({ isClosed }) =>
-      isClosed ? l10n.t('Its hostPath data stays behind.') : l10n.t('Its hostPath data may stay behind.'),
+      isClosed ? l10n.t('The hostPath data stays behind.') : l10n.t('The hostPath data may stay behind.'),
     message: ({ objects, paths, isClosed }) => {
       const nodes = [...new Set(objects.flatMap(({ node }) => node ?? []))];
       const names = [objectsText(objects), namesText(paths), namesText(nodes)];

@@ -297,7 +297,7 @@ export const stepRiskTypes = {
     meaning: 'Other pods use the claims of a pod that is stopped for repair',
     level: 'data',
     losesData: true,
-    headline: () => l10n.t('Other pods may write to its volume.'),
+    headline: () => l10n.t('Other pods may write to the volume.'),
     message: ({ objects }) =>
       objects.length === 1
         ? l10n.t('Pod {0} uses the same volume, and keeps running.', objectsText(objects))

@@ -93,6 +93,9 @@ function newNodeRow(node: Node, sources: RowSources): NodeRow {
   const unreadyPods = isNodeReady(node) ? pods.filter((pod) => !isTrue(pod, 'Ready')) : [];
   const hasFailingPod = unreadyPods.some((pod) => hasProblem(pod, sources));
   const reason = networkReason(name, podSources(sources)) ?? sandboxFailure(name, sources);
+  const podsLeft = node.unschedulable
+    ? pods.filter(({ meta }) => meta.owner?.kind === 'StatefulSet').length
+    : 0;
   return {
     type: 'node',
     key: formatKey({ type: 'node', context: view.context, name }),
@@ -103,6 +106,7 @@ function newNodeRow(node: Node, sources: RowSources): NodeRow {
     ready: isNodeReady(node),
     ...(reason && { reason }),
     unschedulable: node.unschedulable,
+    ...(podsLeft > 0 && { podsLeft }),
     taints: node.taints.map(taintText),
     ...podCount(pods, sources),
     ...(unreadyPods.length > 0 && { unreadyPods: unreadyPods.length }),

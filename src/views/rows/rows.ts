@@ -256,6 +256,8 @@ export interface NodeRow extends PodCount, MeasuredRow, NodeRef, NodeVersions {
   /** Why the node lacks a network for pods. */
   readonly reason?: Reason;
   readonly unschedulable: boolean;
+  /** For a cordoned node, the number of its pods that belong to StatefulSets. Absent if there are none. */
+  readonly podsLeft?: number;
   readonly taints: readonly string[];
   /** The number of pods that aren't ready. Absent if there are none, or if the node itself isn't ready. */
   readonly unreadyPods?: number;

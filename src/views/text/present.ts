@@ -213,7 +213,7 @@ function nodeText(row: NodeRow): RowText {
   const description = join(
     row.reason && causeText(row.reason),
     row.ready ? '' : stateText('notReady'),
-    row.unschedulable ? l10n.t('cordoned') : '',
+    cordonText(row),
     row.unreadyPods === undefined ? '' : l10n.t('{0} not ready', row.unreadyPods),
     row.kernel && l10n.t('kernel {0}', row.kernel),
     row.kubelet && l10n.t('kubelet {0}', row.kubelet),
@@ -235,6 +235,14 @@ function nodeText(row: NodeRow): RowText {
       ...row.taints.map((taint) => l10n.t('Taint {0}', taint)),
     ],
   };
+}
+
+/** Shows how far a drain has come, also after a reload has ended it. */
+function cordonText({ unschedulable, podsLeft }: NodeRow): string {
+  if (podsLeft === undefined) return unschedulable ? l10n.t('cordoned') : '';
+  return podsLeft === 1
+    ? l10n.t('cordoned, 1 StatefulSet pod left')
+    : l10n.t('cordoned, {0} StatefulSet pods left', podsLeft);
 }
 
 function unlistedNodeText({ name, pods, unreadyPods }: UnlistedNodeRow): RowText {

@@ -9,7 +9,10 @@ import { apiPath } from '../../kube/api/paths.ts';
 import type { Delta, Json, RawObject } from '../../kube/api/types.ts';
 import { changedObjects, ResourceWatch, type WatchOptions } from '../../kube/api/watch.ts';
 import type { EvictionWait, EvictionWatches, Minimum } from '../../plans/steps/stepHandler.ts';
+import { LIMITS } from '../../state/causes/limits.ts';
+import { isProblem } from '../../state/causes/podReasons.ts';
 import { stateText } from '../../state/causes/reasonText.ts';
+import { firstStartTime } from '../../state/causes/waitReasons.ts';
 import { isSettling } from '../../state/members/podState.ts';
 import type { Session } from '../../state/session/session.ts';
 import { Investigations } from '../../views/polls/investigations.worker.ts';
@@ -48,6 +51,8 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
   #podUids: Set<string> | undefined;
   /** By namespace: how often a budget has changed to allow an eviction. */
   readonly #openings = new Map<string, number>();
+  /** The UIDs of the evicted pods that are gone, by {@link memberKey}. */
+  readonly #evicted = new Map<string, string>();
 
   constructor(services: ViewServices, session: Session) {
     this.#services = services;
@@ -62,13 +67,29 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
       if (own.find(isOwn)?.state !== 'ready') return undefined;
       const [member] = minimums.flatMap(({ set, ready }) => {
         const peers = this.#membersOf(set)?.filter((row) => !isOwn(row)) ?? [];
-        return peers.filter(isReady).length >= ready ? [] : peers.filter((row) => !isReady(row));
+        const unready = peers.filter((row) => !isReady(row));
+        return peers.length - unready.length >= ready
+          ? unready.filter((row) => this.#isStartingSuccessor(set, row))
+          : unready;
       });
       return member && { member };
     });
   }
 
-  untilGone(wait: EvictionWait, node: string): Promise<void> {
+  /** The minimum doesn't count on the successor of a failing pod, but that may well start on another node. */
+  #isStartingSuccessor(set: Minimum['set'], row: OrdinalRow): boolean {
+    const evicted = this.#evicted.get(memberKey(set, row.name));
+    if (evicted === undefined) return false;
+    // The watch of the members may lag behind that of the node.
+    if (row.pod?.ref.uid === evicted) return true;
+    const { store, client } = this.#session;
+    const pod = store.pod(row.pod?.ref.uid ?? '');
+    if (!pod) return row.state === 'missing' && !isProblem(row);
+    if (client.clock.date() >= pod.meta.created + LIMITS.firstStart) return false;
+    return row.state === 'notReady' ? firstStartTime(pod) !== undefined : !isProblem(row);
+  }
+
+  async untilGone(wait: EvictionWait, node: string): Promise<void> {
     const { name, uid = '' } = wait.pod;
     const query = { fieldSelector: `spec.nodeName=${node}` };
     const trim = (raw: unknown): string => (raw as RawObject).metadata?.uid ?? '';
@@ -81,13 +102,14 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
         this.#topic(delta.uid).fire();
       }
     });
-    return this.#until(wait, [uid], () => {
+    await this.#until(wait, [uid], () => {
       if (this.#podUids?.has(uid) === false) return undefined;
       const member = this.#membersOf(wait.set)?.find(
         (row) => row.pod?.ref.uid === uid && row.state === 'terminating',
       );
       return member ? { member } : { text: waitingText(name, stateText('terminating')) };
     });
+    this.#evicted.set(memberKey(wait.set, name), uid);
   }
 
   expectBudget(wait: EvictionWait): (rejection: string) => Promise<void> {
@@ -212,6 +234,10 @@ export class SessionEvictionWatches implements EvictionWatches, Disposable {
   }
 }
 
+function memberKey(set: EvictionWait['set'], pod: string): string {
+  return `${set?.uid} ${pod}`;
+}
+
 function isReady(row: OrdinalRow): boolean {
   return row.state === 'ready' && !isSettling(row);
 }
@@ -222,6 +248,7 @@ function waitingText(pod: string, cause: string): string {
 
 function delayText({ member, text = '' }: Delay): string {
   if (!member) return text;
-  const start = waitingText(member.name, rowCause(member)?.summary ?? memberStateText(member));
+  const state = isSettling(member) ? l10n.t('Not available yet') : memberStateText(member);
+  const start = waitingText(member.name, rowCause(member)?.summary ?? state);
   return text === '' ? start : `${sentence(start)} ${text}`;
 }

@@ -8,6 +8,8 @@ import { apiPath } from '../../kube/api/paths.ts';
 import { getObject, readPod, typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
+import { isTrue } from '../../state/objects/podStatus.ts';
+import { trimPod } from '../../state/objects/trim.ts';
 import { blockingBudgets, budgetsOf, isCovered } from '../model/budgets.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { conflictError } from '../model/errors.ts';
@@ -80,7 +82,7 @@ async function run(
     return 'lostTurn';
   }
   if (attempt) {
-    await untilBudgetOpens(rejectionText(attempt));
+    await untilBudgetOpens(await deferralText(client, wait, attempt));
     await untilBudgetAllows(runner, wait);
     await assertCordoned(runner, step.node);
     return 'lostTurn';
@@ -121,8 +123,21 @@ async function untilBudgetAllows({ client, watches, signal }: StepRunner, wait: 
     const error: unknown = result.status === 'rejected' && result.reason;
     // The real eviction will meet any other error, too.
     if (!isDeferral(error) || !isFromBudget(error)) return;
-    await untilBudgetOpens(rejectionText(error));
+    await untilBudgetOpens(await deferralText(client, wait, error));
   }
+}
+
+/** A budget that keeps a crashing pod may never open, so the server's reason isn't enough. */
+async function deferralText(client: Api, { pod, signal }: EvictionWait, error: ApiError): Promise<string> {
+  const { namespace = '', name } = pod;
+  // The wait has to outlast a server that can't be read.
+  const live =
+    isFromBudget(error) && (await readPod(client, { namespace, name }, signal).catch(() => undefined));
+  if (!live || isTrue(trimPod(live), 'Ready')) return rejectionText(error);
+  return l10n.t(
+    "A PodDisruptionBudget keeps {0}, which isn't ready. If it won't recover, use Delete Pod, or set unhealthyPodEvictionPolicy: AlwaysAllow.",
+    name,
+  );
 }
 
 /** @throws UserError (`conflict`) if the eviction would now have another result than the confirmed one */

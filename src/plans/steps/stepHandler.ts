@@ -96,9 +96,12 @@ export interface Minimum {
   readonly ready: number;
 }
 
-/** What an eviction waits for. No wait has a time limit. */
+/** What an eviction waits for. Only the wait for a starting successor has a time limit. */
 export interface EvictionWatches {
-  /** Waits until all minimums would hold without the pod, or the pod itself isn't ready. */
+  /**
+   * Waits until all minimums would hold without the pod, and no successor of an evicted peer is still
+   * starting. Doesn't wait if the pod itself isn't ready.
+   */
   untilPeersAreReady(wait: EvictionWait, minimums: readonly Minimum[]): Promise<void>;
   /** Returns a function that waits until a budget may allow more than it does now. */
   expectBudget(wait: EvictionWait): (rejection: string) => Promise<void>;

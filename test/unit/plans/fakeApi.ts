@@ -32,6 +32,7 @@ const REASONS = {
   404: 'NotFound',
   409: 'Conflict',
   422: 'Invalid',
+  429: 'TooManyRequests',
   503: 'ServiceUnavailable',
 };
 

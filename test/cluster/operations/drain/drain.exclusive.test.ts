@@ -244,6 +244,27 @@ test('the next eviction waits for a member that has failed meanwhile', async (t)
   await run;
 });
 
+test("the replacement of a pod that wasn't ready gets time to start, and to become available", async (t) => {
+  const members = [0, 1, 2].map(() => ({ node: 0 }));
+  const { pool, worker, operation, untilProgress } = await setUp(t, [
+    { name: 'db', members, isProbedByTest: true },
+  ]);
+  await pool.breakPod('db-0');
+  const fewest = pool.countFewest(['db']);
+  const run = perform(worker, operation);
+  const untilMoved = (count: number) =>
+    pool.until('a successor', () => pool.podsOn(1).length + pool.podsOn(2).length === count);
+  await untilMoved(1);
+  await untilProgress(/^Waiting for db-0: /);
+  await cluster.patch('statefulset', 'db', pool.namespace, { spec: { minReadySeconds: 4 } });
+  await pool.setReady('db-0', true);
+  await untilProgress(/^Waiting for db-0: Not available yet$/);
+  await untilMoved(2);
+  await pool.setReady('db-2', true);
+  await run;
+  assert.deepEqual([pool.podsOn(0), fewest.get('db')], [[], 2]);
+});
+
 test("a Deployment's budget holds its pod until it is relaxed, while other pods go", async (t) => {
   const { pool, worker, operation, ask, untilProgress } = await setUp(
     t,

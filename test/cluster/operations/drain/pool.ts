@@ -198,13 +198,26 @@ export class Pool implements AsyncDisposable {
   }
 
   /**
-   * Makes a ready pod fail. A simulated pod gets a new start time then, and would look like a starting one.
+   * Makes a pod fail. A simulated pod gets a new start time then, and would look like a starting one.
    */
   async breakPod(name: string): Promise<void> {
     await this.setReady(name, false);
-    await this.until(`${name} fails`, () => !isReady(this.view.named('Pod', name) as Live));
+    const pod = () => this.view.named('Pod', name) as Live;
+    await this.until(`${name} fails`, () => pod().status?.phase === 'Running' && !isReady(pod()));
     const startTime = new Date(Date.now() - 60_000).toISOString();
-    await this.#cluster.patch('pod', `${name}/status`, this.namespace, { status: { startTime } });
+    const state = { running: { startedAt: startTime } };
+    const main = {
+      name: 'main',
+      image: 'app:1',
+      imageID: '',
+      ready: false,
+      started: true,
+      restartCount: 0,
+      state,
+    };
+    await this.#cluster.patch('pod', `${name}/status`, this.namespace, {
+      status: { startTime, containerStatuses: [main] },
+    });
   }
 
   readyPods(app: string): number {

@@ -117,9 +117,11 @@ async function build(pool: Pool, { sets, others, budgets }: ReturnType<typeof ra
   const broken = new Set<string>();
   const probed = new Set<string>();
   pool.view.onPod = ({ metadata: { name, uid, labels }, spec }) => {
-    if (!spec?.nodeName || !labels?.[unreadyLabel] || broken.has(name) || probed.has(uid)) return;
+    if (!spec?.nodeName || !labels?.[unreadyLabel] || probed.has(uid)) return;
     probed.add(uid);
-    void pool.setReady(name, true);
+    // A drain would give a successor that only stays unready five minutes. The world may end meanwhile.
+    if (broken.has(name)) void pool.breakPod(name).catch(() => undefined);
+    else void pool.setReady(name, true);
   };
   await pool.start();
   await Promise.all(sets.map((set) => pool.addSet(set)));

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { cancelled } from '../../../../src/base/errors.ts';
 import type { ObjectRef } from '../../../../src/plans/model/refs.ts';
-import { apiWithSet, crashing, type FakeApi, readiness } from '../../plans/fakeApi.ts';
+import { fakeWatches } from '../../../support/fakeWatches.ts';
+import { apiError, apiWithSet, crashing, type FakeApi, readiness } from '../../plans/fakeApi.ts';
 
 const drain = { type: 'drain', node: 'n1' } as const;
 const HOST = 'kubernetes.io/hostname';
@@ -115,4 +117,21 @@ test("names the pods of a set that aren't ready now", async () => {
   const api = threeNodes();
   api.put('Pod', 'db-0', readiness(false));
   assert.equal(names((await api.plan(drain)).drain?.sets[0]?.unready), 'db-0');
+});
+
+test("a drain that waits for a budget names the way out for a pod that isn't ready", async () => {
+  const reasonIn = async (api: FakeApi): Promise<string> => {
+    const plan = await api.plan(drain);
+    api.onRequest = ({ path }) => {
+      if (path.endsWith('/eviction')) throw apiError(429, "It would violate the pod's disruption budget.");
+    };
+    let reason = '';
+    const expectBudget = () => (text: string) => ((reason = text), Promise.reject(cancelled()));
+    await assert.rejects(api.run(plan, { watches: { ...fakeWatches, expectBudget } }), { code: 'cancelled' });
+    return reason;
+  };
+  assert.doesNotMatch(await reasonIn(withBudget(0)), /Delete Pod/);
+  const api = withBudget(1);
+  for (const pod of ['db-0', 'db-1']) api.put('Pod', pod, crashing);
+  assert.match(await reasonIn(api), /Delete Pod.*unhealthyPodEvictionPolicy: AlwaysAllow/);
 });

@@ -247,7 +247,7 @@ test('the next eviction waits for a member that has failed meanwhile', async (t)
 test("the replacement of a pod that wasn't ready gets time to start, and to become available", async (t) => {
   const members = [0, 1, 2].map(() => ({ node: 0 }));
   const { pool, worker, operation, untilProgress } = await setUp(t, [
-    { name: 'db', members, isProbedByTest: true },
+    { name: 'db', members, isParallel: true, isProbedByTest: true },
   ]);
   await pool.breakPod('db-0');
   const fewest = pool.countFewest(['db']);

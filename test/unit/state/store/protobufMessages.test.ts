@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { CORDON_TAINT } from '../../../../src/domain/names.ts';
 import type { Message } from '../../../../src/kube/api/protobuf.ts';
 import { REPAIR_LABEL } from '../../../../src/state/objects/repair.ts';
 import { resources } from '../../../../src/state/store/resources.ts';
@@ -13,7 +14,7 @@ type Field = Message[number];
 const DECISIVE: Readonly<Record<string, readonly string[]>> = {
   type: ['Ready', 'PodScheduled'],
   status: ['True', 'False'],
-  key: ['metadata.name'],
+  key: ['metadata.name', CORDON_TAINT],
   operator: ['In'],
   restartPolicy: ['Always', 'Never'],
 };

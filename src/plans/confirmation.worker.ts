@@ -24,7 +24,7 @@ interface Term {
   readonly key: string;
   /** The keys of lesser terms that are confirmed with this one. */
   readonly covers?: readonly string[];
-  /** What the next dialog says if the term is new. */
+  /** What the next dialog says if the term is new. The details of a risk follow in its own line. */
   readonly news: string;
   /** Of the new terms with the same subject, only the first one is told. */
   readonly subject?: string;
@@ -132,14 +132,21 @@ function affectsEachPod(risk: DescribedRisk): boolean {
 /** Every value of a risk to data counts. Each item of a list is a term, so the list may get shorter. */
 function dataRiskTerms(risk: DescribedRisk): readonly Term[] {
   if (risk.level !== 'data' || repeatsDeletedData(risk)) return [];
-  const { message, headline, outcome: _outcome, condition: _condition, objects = [], ...values } = risk;
+  const {
+    message: _message,
+    headline,
+    outcome: _outcome,
+    condition: _condition,
+    objects = [],
+    ...values
+  } = risk;
   const fields = Object.entries<unknown>({ ...values, objects: objects.map(nameKey) });
   const podFields = affectsEachPod(risk) ? ['objects', 'pods', 'nodes'] : [];
   const decisive = fields.filter(([name]) => !podFields.includes(name)).map(([, value]) => value);
   const scalars = decisive.filter((value) => !Array.isArray(value));
   const items = decisive.filter((value) => Array.isArray(value)).flat();
   const keys = [keyOf(scalars), ...items.map((item) => keyOf(scalars, item))];
-  return keys.map((key) => ({ key, news: headline ?? message }));
+  return keys.map((key) => ({ key, news: headline ?? l10n.t('More data is at risk.') }));
 }
 
 function repeatsDeletedData(risk: DescribedRisk): boolean {

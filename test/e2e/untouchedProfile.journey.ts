@@ -71,7 +71,7 @@ journey(
     await applyButton(window).click();
     await window.dialog('Show Plan');
     await untilPasses(async () => {
-      const [, risk = ''] = /^Risks\n(.+)/m.exec(await window.editorText()) ?? [];
+      const [, risk = ''] = /^\s+! (.+)/m.exec(await window.editorText()) ?? [];
       assert.match(risk, /data/i);
       assert.ok((await charactersInSight(window)).includes(risk.replace(/\s/g, '')), `Cut off: ${risk}`);
     });

@@ -377,7 +377,10 @@ function obstacleOutcome(pods: BlockedPods): Wording {
   return {
     kind: 'staysDown',
     names,
-    aside: lookUpCause(pods.reason).summary,
+    aside:
+      pods.reason.type === 'waitsForOrdinal'
+        ? l10n.t('until {0} is ready', pods.reason.pod)
+        : lookUpCause(pods.reason).summary,
     reason: peerText(pods),
     wayOut,
   };

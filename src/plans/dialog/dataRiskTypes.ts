@@ -187,6 +187,7 @@ export const dataRiskTypes = {
           ? l10n.t('The data that {0} has now is lost with the pod.', name)
           : l10n.t('The data that {0} has now may be lost with the pod.', name),
       ),
+    headline: ({ name, isCertain }) => (isCertain ? undefined : l10n.t('{0} may lose data.', name)),
     outcome: ({ isCertain }) => ({ kind: isCertain ? 'dataLost' : 'dataAtRisk' }),
   }),
   'host-path': defineRisk<Objects<{ node?: string }> & { paths: Names; isClosed: boolean }>({

@@ -173,7 +173,7 @@ function sentenceLines(
     if (!one) return [];
     const isInTitle = one === title?.outcomes[0];
     const text = sentences(
-      !isInTitle && one.headline,
+      !isInTitle && (kind !== 'dataLost' || !one.reason) && one.headline,
       one.reason ?? one.message,
       one !== advised && one.wayOut,
       others.length > 0 && l10n.t('Likewise: {0}.', namesText(namesOf(others), MAX_TITLE_NAMES)),

@@ -169,8 +169,9 @@ function restartText(
     ? l10n.t('Re-creates {0}.', list)
     : l10n.t('Deletes {0} for re-creation.', list);
   const keys = workloadsOf(plan, pods).map(workloadKey);
-  if (keys.length > 1) return sentences(text, stayUpText(plan.availability, outcomes));
-  const { now = 0, fewest = 0 } = plan.availability.find(({ set }) => keys.includes(workloadKey(set))) ?? {};
+  const sets = plan.availability.filter(({ set }) => keys.includes(workloadKey(set)));
+  if (keys.length > 1) return sentences(text, stayUpText(sets, outcomes));
+  const { now = 0, fewest = 0 } = sets[0] ?? {};
   // The outage of a single pod says it all.
   if (pods.length === 1 && now === 1 && fewest === 0 && isReturnChecked(plan)) return '';
   const isStated = fewest === 0 || fewest >= now || hasRisk(plan, 'majority', 'half-ready');
@@ -195,13 +196,11 @@ export function readyText(fewest: number): string {
     : l10n.t('At least {0} pods stay ready.', fewest);
 }
 
-/** Counts the sets that lose a ready pod, and have nothing worse than a pod that waits. */
+/** Counts the sets that keep a ready pod, and have nothing worse than a pod that waits. */
 function stayUpText(sets: Plan['availability'], outcomes: readonly Outcome[]): string {
   const harmed = outcomes.filter(({ kind }) => compareKinds(kind, 'fewerReady') <= 0);
   const keys = new Set(harmed.flatMap(({ workloads }) => workloads.map(workloadKey)));
-  const { length } = sets.filter(
-    ({ set, now, fewest }) => fewest > 0 && fewest < now && !keys.has(workloadKey(set)),
-  );
+  const { length } = sets.filter(({ set, fewest }) => fewest > 0 && !keys.has(workloadKey(set)));
   if (length === 0) return '';
   if (harmed.length === 0)
     return length === 1 ? l10n.t('1 workload stays up.') : l10n.t('{0} workloads stay up.', length);

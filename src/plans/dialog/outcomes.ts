@@ -79,6 +79,7 @@ function ofRisk(plan: Plan, risk: DescribedRisk): Outcome {
   const byLevel = level === 'other' && isDanger(risk) ? 'warning' : DEFAULT_KINDS[level];
   const names = workloads.length > 0 || name === undefined ? workloads.map((one) => one.name) : [name];
   const kind = outcome.kind ?? byLevel;
+  if (kind === 'blocked' && names.length === 0) names.push(objectsText(risk.objects ?? [], 3));
   return { ...outcome, kind, names: outcome.names ?? names, workloads, headline, message, risk };
 }
 

@@ -92,8 +92,9 @@ function levelOf(risk: Risk): RiskLevel {
 
 /** Adds the levels and texts. Returns each risk once, the most serious first. */
 export function describeRisks(risks: readonly Risk[]): readonly DescribedRisk[] {
-  const byMessage = new Map(risks.map(describeRisk).map((risk) => [risk.message, risk]));
-  return [...byMessage.values()].sort((a, b) => riskLevels.indexOf(a.level) - riskLevels.indexOf(b.level));
+  const keyOf = (risk: DescribedRisk): string => `${'namespace' in risk && risk.namespace} ${risk.message}`;
+  const distinct = new Map(risks.map(describeRisk).map((risk) => [keyOf(risk), risk]));
+  return [...distinct.values()].sort((a, b) => riskLevels.indexOf(a.level) - riskLevels.indexOf(b.level));
 }
 
 export function describeRisk(risk: Risk): DescribedRisk {

@@ -100,7 +100,7 @@ test('Restart counts a pod of a Parallel set that is already not ready', async (
   const [{ text }] = await answering(['Restart'], () => restartSet(deps, setRow(set)));
   // Kubernetes 1.37 replaces the pod that isn't ready first, so no other pod is missing at the same time.
   const fewest = (await minorVersionOf(cluster)) < 37 ? 1 : 2;
-  assert.equal(text.includes('At least 1 pod of parallel stays ready'), fewest === 1);
+  assert.equal(text.includes('At least 1 pod stays ready'), fewest === 1);
   assert.ok((await observeReplacement('parallel', old)).fewest >= fewest);
 });
 
@@ -190,7 +190,7 @@ test('Roll Back names only the pod that it re-creates', async () => {
   });
   await crash(cluster, namespace, 'stuck-4');
   const [{ text }] = await answering(['Revision 1', 'Roll Back'], () => rollBack(deps, setRow(set)));
-  assert.match(text, /^Pod stuck-4 will be re-created, .*\n+This changes [^,]*$/m);
+  assert.match(text, /^Also re-creates stuck-4, .*\nChanges: [^,]*$/m);
   await here.runs('stuck', Array<string>(5).fill('db:1'));
   assert.deepEqual((await uidsOf('stuck')).slice(0, 4), old.slice(0, 4));
 });

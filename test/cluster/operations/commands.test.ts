@@ -44,9 +44,12 @@ test('Scale names the pods that it creates or deletes, and the claims that it ke
   assert.match(up.text, /creates pods scaled-1, scaled-2/);
   await here.runs('scaled', ['db:1', 'db:1', 'db:1']);
   const [down] = await answering(['1', 'Scale'], () => scaleSet(deps, row));
-  assert.match(down.text, /^Scale StatefulSet scaled to 1 in \S+ \(namespace \S+\)\?\n/);
+  assert.match(down.text, /^Scale scaled to 1 in \S+\/\S+\?\n/);
   assert.deepEqual(down.buttons, ['Scale', 'Show Plan']);
-  assert.match(down.text, /\nThis deletes pods scaled-1, scaled-2, and keeps 2 volume claims\.$/);
+  assert.match(
+    down.text,
+    /\nDeletes pods scaled-1, scaled-2\.\nChanges: replicas 3 → 1\nKeeps 2 volume claims\.$/,
+  );
   await here.runs('scaled', ['db:1']);
 });
 
@@ -54,15 +57,15 @@ test('Restart replaces the pods, and Roll Back shows its diff before it reverts 
   const row = setRow(await here.create('rolled', { spec: noClaims }));
   const uid = await here.uid('pod', 'rolled-0');
   const [restart] = await answering(['Restart'], () => restartSet(deps, row));
-  assert.match(restart.text, /^Restart the pods of StatefulSet rolled in /);
-  assertDangerous(restart, /^No pod of rolled will be ready\.$/);
+  assert.match(restart.text, / Restart rolled in /);
+  assertDangerous(restart, /^rolled is down until a new pod is ready\.$/);
   await here.gone('pod', 'rolled-0', uid);
   await here.ready('rolled');
 
   const diff = t.mock.method(deps.differences, 'show');
   const answers = ['Revision 1', 'Show Plan', 'Roll Back'];
   const [dialog] = await answering(answers, () => rollBack(deps, row));
-  assert.match(dialog.text, /^Roll back StatefulSet rolled to revision 1 in /);
+  assert.match(dialog.text, /Roll back rolled to revision 1 in /);
   assert.equal(diff.mock.calls[0]?.arguments[0], 'rolled: revision 2 ↔ revision 1');
   assert.equal((await here.set('rolled')).spec?.template?.metadata?.annotations, undefined);
 });
@@ -128,11 +131,8 @@ test('deletes one StatefulSet of a file, then the rest without its data, and the
 
   const lightbulb = { manifest: { kind: 'StatefulSet', namespace, name: 'web' } };
   const [one] = await answering(['Delete', 'Delete'], () => deleteRows(deps, lightbulb));
-  assert.ok(
-    one.text.startsWith(`Delete StatefulSet web in ${here.context} (namespace ${namespace})? `),
-    one.text,
-  );
-  assertDangerous(one, /^The pods won't come back\.$/);
+  assert.ok(one.text.includes(`. Delete StatefulSet web in ${here.context}/${namespace}?`), one.text);
+  assertDangerous(one, /^The pods of web won't come back\.$/);
   await here.gone('sts', 'web');
 
   const deleteAll = () => deleteManifest(deps, file(...objects));

@@ -53,7 +53,7 @@ describe('a confirmation', { concurrency: 3 }, () => {
     await here.gone('pod', 'zk-0', uid);
     await eventually('zk-0 is ready', async () => isReady(await here.get('pod', 'zk-0')));
     const news = await confirmAfter(deletePod(here, 'zk-1'), () => here.failProbe('zk-3'));
-    assert.match(news, /^New: StatefulSet zk will lose its quorum/);
+    assert.match(news, /^New: zk will lose its quorum/);
   });
 
   test('of a lost quorum holds for other numbers, but not for the last ready pod', async () => {
@@ -63,7 +63,7 @@ describe('a confirmation', { concurrency: 3 }, () => {
     assert.equal(await confirmAfter(scale(2), () => here.failProbe('zk-1')), 'done');
     await here.create('db', { replicas: 2 });
     const news = await confirmAfter(deletePod(here, 'db-0'), () => here.failProbe('db-1'));
-    assert.match(news, /^New: StatefulSet db will have no ready pod/);
+    assert.match(news, /^New: db (?:is|goes) down/);
   });
 
   test("of one workload's danger doesn't cover its namesake", async () => {
@@ -72,7 +72,7 @@ describe('a confirmation', { concurrency: 3 }, () => {
     await Promise.all([staging.create('zk', zookeeper), prod.create('zk', { replicas: 3, ...zookeeper })]);
     const pods = [staging, prod].map(({ namespace }) => ({ namespace, name: 'zk-0' }));
     const news = await confirmAfter({ type: 'deletePods', pods }, () => prod.failProbe('zk-2'));
-    assert.match(news, /^New: StatefulSet zk will lose its quorum/);
+    assert.match(news, /^New: zk will lose its quorum/);
   });
 
   test("isn't held up by a pod that begins to crash, and doesn't delete it", async () => {

@@ -82,7 +82,7 @@ describe('a change of version', () => {
     const set = await here.ready('db');
     assert.deepEqual(dataRisks(await plan(version('8.0.5'))), []);
     const dialog = await dialogOf(version('9.0.1'));
-    assertDangerous(dialog, /^This upgrades db from MongoDB 8.0 to 9.0\.$/);
+    assertDangerous(dialog, /^The upgrade of db may be irreversible\.$/);
     assert.match(dialog.text, /Back up the data first.*Hold Rollout/);
     assert.equal(dialog.text.split('mongo:9.0.1').length, 2, dialog.text);
     assert.doesNotMatch(dialog.text, /more field/);

@@ -57,7 +57,7 @@ suite('a check that fails', { concurrency: 3 }, () => {
     fail(/dryRun|reviews|budgets|quotas|autoscalers|\/nodes|\/version|GET \/apis(\/apps\/v1)?$/);
     for (const [name, operation] of Object.entries(operations)) {
       const plan = await perform(operation);
-      assert.match(dialogText(plan).join(), /Couldn't check|more warning/, name);
+      assert.match(dialogText(plan).join(), /Couldn't check/, name);
       const messages = plan.risks.map(({ message }) => message).join();
       assert.match(messages, /Couldn't check whether admission/, name);
       assert.doesNotMatch(messages, /permission/, name);
@@ -94,10 +94,7 @@ suite('a check that fails', { concurrency: 3 }, () => {
     await here.failProbe('db-0');
     await here.change('db', { replicas: 1 });
     const operation: Operation = { type: 'deletePods', pods: [{ namespace: here.namespace, name: 'db-0' }] };
-    assert.equal(
-      findHeadline(await planWith(client, operation)),
-      'If the rollout goes on: Data will be lost.',
-    );
+    assert.equal(findHeadline(await planWith(client, operation)), 'The data of db is at risk.');
     fail(/^GET .*statefulsets\?/);
     assert.equal(findHeadline(await planWith(client, operation)), 'Data is at risk.');
   });
@@ -108,7 +105,7 @@ suite('a check that fails', { concurrency: 3 }, () => {
     await here.failProbe('db-0');
     fail(/^GET .*statefulsets\?/);
     const plan = await planWith(client, operations.deletePod);
-    assert.match(plan.findNews(confirmed).join(), /Couldn't check statefulsets/);
+    assert.match(plan.findNews(confirmed).join(), /More data is at risk/);
   });
 
   test('stops Retain Volumes First if it hides a volume that others may delete', async (t) => {
@@ -131,7 +128,7 @@ suite('a check that fails', { concurrency: 3 }, () => {
       client,
       deleting(empty.namespace, [simple('Namespace', empty.namespace)], 'data'),
     );
-    assert.match(findHeadline(plan) ?? '', /^Data /);
+    assert.match(findHeadline(plan) ?? '', /\bdata\b/i);
   });
 
   test("doesn't stop the deletion of a StatefulSet without claims if it lists pods", async (t) => {

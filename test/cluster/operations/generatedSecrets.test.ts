@@ -69,7 +69,7 @@ for (const [id, name, keys] of [
     const { apply } = commandsFor(worker, text);
     await apply('Show Plan');
     const dialog = await apply('Apply');
-    assert.match(dialog.text, new RegExp(`\\?\\nThis creates [^]* generates .* in Secret ${name}\\.$`));
+    assert.match(dialog.text, new RegExp(`\\?\\nCreates [^]* generates .* in Secret ${name}\\.`));
     assert.equal(dialog.buttons[0], 'Apply');
     const values = await secretValues(cluster, namespace, name);
     assert.deepEqual(Object.keys(values), keys);

@@ -44,7 +44,7 @@ test("promises no successor on nodes that it can't read, and adds no warning", a
   assert.match(textOf(await planOf(admin, deleting('db-1'))), /db-1 won't come back/);
   const plan = await planOf(developer, deleting('db-1'));
   assert.equal(textOf(plan).split('\n')[0], 'Go on?');
-  assert.match(textOf(plan), /This deletes pod db-1 for re-creation, and keeps volume claim data-db-1\./);
+  assert.match(textOf(plan), /Deletes pod db-1 for re-creation\..*\nKeeps volume claim data-db-1\./);
   assert.ok(!alarms(plan));
   for (const operation of [
     { type: 'restart', sets: [set] },

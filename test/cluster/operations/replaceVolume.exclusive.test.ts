@@ -171,7 +171,7 @@ async function assertReplaced(
 }
 
 const refusal = (plan: Plan) => findRefusal(plan)?.code;
-const textOf = (plan: Plan) => summarizePlan(plan).flat().join('\n');
+const textOf = (plan: Plan) => summarizePlan(plan).join('\n');
 
 function withDialogs(): void {
   test('replaces a volume whose zone is gone, after a plan that changes nothing', async () => {
@@ -326,7 +326,7 @@ describe('Replace Volume', { concurrency: true }, () => {
       const plan = await planOf(worker, replacing(set, 0));
       const obstacle = name === 'static' ? ['obstacle'] : [];
       assert.deepEqual(codesOf(plan), ['volume-released', 'no-provisioner', 'empty-volume', ...obstacle]);
-      assert.match(summarizePlan(plan)[0]?.[1] ?? '', /-0 stays Pending until .* may hold old data/);
+      assert.match(textOf(plan), /-0 stays Pending until .* may hold old data/);
       assert.doesNotMatch(textOf(plan), /empty/);
     });
   }

@@ -63,7 +63,7 @@ test("a half-changed copy doesn't delete the original's namespace", async (t) =>
     deleteManifest(commandDeps(startWorker(t)), file(...objects)),
   );
   t.diagnostic(text);
-  assert.ok(text.includes(`(namespace ${copy.namespace})?`));
+  assert.ok(text.includes(`/${copy.namespace}?`));
   assert.ok(text.includes(`Namespace ${original.namespace} stays, because it also has StatefulSet db.`));
   await copy.gone('pvc', 'data-db-0');
   await original.uid('pvc', 'data-db-0');

@@ -72,9 +72,9 @@ test(
 
     const before = await deleteStuckPod();
     assert.deepEqual(before.dialog.split('\n'), [
-      "Delete pod db-1? db-1 probably won't come back: Exit code 1.",
+      "db-1 probably won't come back: Exit code 1. Delete pod db-1?",
       'db-1 already fails this way.',
-      'This deletes pod db-1.',
+      'Deletes pod db-1.',
       'If db-1 becomes ready, the rollout goes on.',
     ]);
     await untilCrashing(before.uid);
@@ -84,7 +84,7 @@ test(
     const corrected = await deleteStuckPod();
     assert.deepEqual(corrected.dialog.split('\n'), [
       'Delete pod db-1?',
-      'This re-creates pod db-1.',
+      'Re-creates pod db-1.',
       'If db-1 becomes ready, the rollout goes on.',
     ]);
     await here.gone('pod', 'db-0', healthy);

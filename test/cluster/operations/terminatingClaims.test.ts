@@ -193,7 +193,7 @@ test('asks again if the claim of a pod is deleted while the dialog is open', asy
   const before = await pod();
   fake.reset('Delete', "Don't Retain Volumes");
   await assert.rejects(deletePod(deps, { row: await row('late-0') }), { code: 'cancelled' });
-  assert.match(fake.texts('dialog')[1] ?? '', /Data will be lost[^]*data-late-0/);
+  assert.match(fake.texts('dialog')[1] ?? '', /will lose data[^]*data-late-0/);
   assert.equal(await pod(), before);
 });
 
@@ -201,6 +201,6 @@ test('deletes the pod after the warning, and the claim disappears with it', asyn
   assert.ok(await cluster.get('pvc', 'uploads', namespace));
   fake.reset("Don't Retain Volumes", 'Delete Data');
   await deletePod(commandDeps(worker), { row: await row('web-0') });
-  assert.match(fake.texts('dialog').join(), /^.*Data will be lost\.\n.*uploads/);
+  assert.match(fake.texts('dialog').join(), /^.*(?:lose data|will be lost)\..*\n.*uploads/);
   await eventually('the claim is gone', async () => !(await cluster.get('pvc', 'uploads', namespace)));
 });

@@ -82,11 +82,12 @@ test('shows data first, then availability, then the rest', async () => {
   const effects: DescribedEffect[] = [{ ...pod, action: 'recreate', losesData: false }];
   await buttonsFor(planWith({ risks, effects }), { ...question, detail: 'Note.' });
   assert.deepEqual(fake.texts('dialog')[0]?.split(/\n+/), [
-    'Delete pod db-0 in ctx (namespace shop)? Data is at risk.',
+    'Data is at risk. Delete pod db-0 in ctx/shop?',
     'Data loss.',
-    'Budget.',
-    'This re-creates pod db-0.',
-    'Managed. Show Plan has 1 more warning.',
+    'Warning: Budget.',
+    'Re-creates pod db-0.',
+    'Managed.',
+    'Note.',
   ]);
 });
 
@@ -99,7 +100,10 @@ test('makes the action the default button only if the plan is not dangerous', as
     risks: [...safe.risks, { ...risk('availability', 'majority'), headline: 'No quorum.' }],
   });
   assert.deepEqual(await buttonsFor(outage), ['Show Plan', 'Delete']);
-  assert.match(fake.texts('dialog').join(), /^Delete pod db-0 in .*\? No quorum\.\nmajority\n\nbudget$/);
+  assert.match(
+    fake.texts('dialog').join(),
+    /^No quorum\. Delete pod db-0 in .*\?\nmajority\nWarning: budget$/,
+  );
   assert.deepEqual(await buttonsFor(losing), ['Show Plan', 'Delete Data']);
 });
 
@@ -109,14 +113,14 @@ test('offers no action in a preview', async () => {
 
 test('a second dialog starts with what is new, and keeps what was confirmed', async () => {
   const { result, runs } = confirm(['Delete', 'Delete Data'], {
-    results: [{ changed: losing, news: ['Data loss.'] }],
+    results: [{ changed: losing, news: ['More data is at risk.'] }],
   });
   assert.equal(await result, losing);
   assert.deepEqual(
     runs.map(({ confirmed }) => confirmed.terms),
     [['first'], ['first', 'second']],
   );
-  assert.match(fake.texts('dialog')[1] ?? '', /^.*\nNew: Data loss\.$/);
+  assert.match(fake.texts('dialog')[1] ?? '', /^.*\nNew: More data is at risk\.\nData loss\.$/);
 });
 
 test('reports a refusal without a dialog, even if it comes with a changed plan', async () => {
@@ -159,7 +163,7 @@ test('the plan has the context, the server and the kubectl commands', async () =
   const [header = '', ...sections] = opened.join().split('\n\n');
   assert.match(header, /^Context ctx \(https:\/\/test\), namespace shop$/m);
   assert.deepEqual(sections.at(-1)?.trimEnd().split('\n'), [
-    'kubectl',
+    '# kubectl',
     '  kubectl --context ctx -n shop delete pod/db-0 &&',
     '  kubectl --context ctx -n shop delete pod/db-1',
   ]);
@@ -208,7 +212,7 @@ test('asks the same question once at a time, unless its plan is open in a tab', 
 test('opens the complete plan', async () => {
   const { result, opened } = confirm(['Show Plan'], { plan: () => losing });
   await assert.rejects(result, canceled);
-  assert.match(opened[0] ?? '', /^Delete pod db-0 in [^]*\nRisks\n {2}Data loss\.\n/);
+  assert.match(opened[0] ?? '', /^Data is at risk\. Delete pod db-0 in [^]*\n# Other\n {2}! Data loss\.\n/);
 });
 
 test('plans and confirms an alternative before running it', async () => {
@@ -307,7 +311,7 @@ test('Try Again makes a new plan, and runs it only after another confirmation', 
       ['first', ...more.map(() => 'second')],
     );
     assert.match(fake.texts('dialog')[1] ?? '', /^Completed 1 of 2 steps\.\nPod shop\/db-1: Replaced\./);
-    assert.match(fake.texts('dialog')[2] ?? '', /^Delete pod db-0 in .*\nData loss\./);
+    assert.match(fake.texts('dialog')[2] ?? '', /Delete pod db-0 in .*\nData loss\./);
   }
 });
 

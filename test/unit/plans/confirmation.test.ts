@@ -46,13 +46,13 @@ const cases: Readonly<Record<string, Case>> = {
   'the last ready pod, even if the controller would remove it later': {
     operation: { type: 'deletePods', pods: [ref('Pod', 'db-1')] },
     meanwhile: (api) => api.put('StatefulSet', 'db', { spec: { replicas: 0 } }),
-    news: /^No pod of db will be ready\./,
+    news: /^db goes down\./,
   },
   "another claim that a finalizer's controller may delete": {
     operation: deleting('data', ref('ConfigMap', 'a')),
     before: (api) => api.put('ConfigMap', 'a', { metadata: { finalizers: ['example.com/clean-up'] } }),
     meanwhile: (api) => addClaim(api, 'extra'),
-    news: /extra|3 volume claims/,
+    news: /can't predict what the controller/,
   },
   'a lower partition for the next pod': {
     operation: { type: 'continue', set: db, pods: 'next' },

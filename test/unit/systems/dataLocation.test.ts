@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { dump } from 'js-yaml';
-import { dialogText } from '../../../src/plans/dialog/dialogText.ts';
+import { dialogText, findHeadline } from '../../../src/plans/dialog/dialogText.ts';
 import { mayLoseData } from '../../../src/plans/planFacts.ts';
 import { isPod } from '../../../src/plans/model/item.ts';
 import { find, fixesOf } from '../manifests/lint/support.ts';
@@ -740,13 +740,13 @@ test('the dialog says why the data may be lost', () => {
 test('a possible loss is a loss for the headline, for scripts and for agents', () => {
   const verdictOf = (server: object, change = restart) => {
     const plan = predicted(world(server), change);
-    return [plan.risks.find(({ level }) => level === 'data')?.headline, mayLoseData(plan)];
+    return [mayLoseData(plan) ? findHeadline(plan) : undefined, mayLoseData(plan)];
   };
   assert.deepEqual(verdictOf(mongo), [undefined, false]);
-  assert.deepEqual(verdictOf(container('mongo:8')), ['Data will be lost.', true]);
-  assert.deepEqual(verdictOf(container('example.org/mongo:8')), ['Data may be lost.', true]);
+  assert.deepEqual(verdictOf(container('mongo:8')), ['db will lose data.', true]);
+  assert.deepEqual(verdictOf(container('example.org/mongo:8')), ['db may lose data.', true]);
   assert.deepEqual(verdictOf(container('mongo:8', 'srv:/data/db')), [
-    'Its hostPath data may stay behind.',
+    'The hostPath data may stay behind.',
     true,
   ]);
   const remount = patch({ template: templateOf(container('mongo:8', 'a:/data/db')) });

@@ -101,11 +101,7 @@ for (const hasBudget of [true, false]) {
     assert.deepEqual((await planOf(worker, operation)).kubectl, []);
     const fewest = pool.countFewest(['zk']);
     assert.deepEqual(await ask(drainNode, 'Drain'), {
-      lines: [
-        'Drain node n1?',
-        'The drain will finish.',
-        'This cordons the node, and evicts 2 pods. Pods that stay ready: 2 of 3 in zk.',
-      ],
+      lines: ['Drain n1?', 'Evicts 2 pods, and will finish. 1 workload stays up.'],
       buttons: ['Drain', 'Show Plan'],
     });
     assert.deepEqual([pool.podsOn(0), fewest.get('zk')], [[], 2]);
@@ -120,9 +116,9 @@ test("a drain that can't finish evicts one pod, says why it waits, and keeps its
   );
   assert.deepEqual(await ask(drainNode), {
     lines: [
-      "Drain node n1? The drain can't finish.",
+      "The drain can't finish. Drain n1?",
       "PodDisruptionBudget q keeps q-0, q-1 on the node, because q-2 can't start elsewhere.",
-      'This cordons the node, and evicts up to 3 pods. Pods that stay ready: 2 of 3 in q.',
+      'Evicts up to 3 pods.',
     ],
     buttons: ['Show Plan', 'Drain'],
   });
@@ -137,7 +133,7 @@ test("a drain that can't finish evicts one pod, says why it waits, and keeps its
   const run = runPlan(worker, operation, await planOf(worker, operation), source.token);
   await untilProgress(/^Waiting for q-2: Node .* is cordoned/);
   await cluster.delete('pdb', 'q', pool.namespace);
-  assert.match((await ask(previewDrain)).lines[0] ?? '', /No pod of q will be ready/);
+  assert.match((await ask(previewDrain)).lines[0] ?? '', /^q (?:is|goes) down/);
   source.cancel();
   await assert.rejects(run, { code: 'cancelled' });
   assert.deepEqual(pool.podsOn(0), ['q-0', 'q-1']);
@@ -155,8 +151,12 @@ test('with one pod per node, the pod waits for its node, and the advice is to un
   ]);
   const { lines, buttons } = await ask(drainNode, 'Drain');
   assert.deepEqual(
-    [lines[1], buttons[0]],
-    ['The drain will finish, but db-0 will wait for the node.', 'Drain'],
+    [lines[0], lines.at(-1), buttons[0]],
+    [
+      'db-0 will wait for the node. Drain n1?',
+      "If the node won't return, use Replace Volume for db-0.",
+      'Drain',
+    ],
   );
   assert.match(fake.texts('information').join(), /Waiting for Uncordon: db-0\.$/);
   await worker.client.show('sets', true);
@@ -190,9 +190,12 @@ test('after a cancellation, a second drain waits for the starting member, and as
   await assert.rejects(run, { code: 'cancelled' });
 
   const { lines, buttons } = await ask(drainNode);
-  assert.deepEqual([lines[1], buttons[0]], ['The drain will finish after the start of zk-1.', 'Drain']);
+  assert.deepEqual([lines.at(-1), buttons[0]], ['The drain waits for the start of zk-1.', 'Drain']);
   await pool.breakPod('zk-1');
-  assert.equal((await ask(drainNode)).lines[0], 'Drain node n1? zk will lose its quorum.');
+  assert.deepEqual((await ask(drainNode)).lines.slice(0, 2), [
+    'zk will lose its quorum. Drain n1?',
+    'Ready pods: 1 of 3. Not ready now: zk-1.',
+  ]);
   assert.ok(
     'changed' in (await runPlan(worker, operation, first)),
     "the first confirmation doesn't cover it",

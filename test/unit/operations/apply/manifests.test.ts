@@ -97,7 +97,7 @@ test('Apply Manifest applies all selected files after one confirmation', async (
     runs.map(({ operation }) => namesOf(operation)),
     ['a,b,c'],
   );
-  assert.match(fake.texts('dialog').join(), /^Apply 3 objects to test \(namespace shop\)\?$/);
+  assert.match(fake.texts('dialog').join(), /^Apply 3 objects to test\/shop\?$/);
   assert.deepEqual(found, [
     ['/a.yaml', 2],
     ['/c.yml', 1],
@@ -208,9 +208,7 @@ test('applies the overlay of a patch or base, names it, and asks if there are se
     await assert.rejects(applyManifest(deps().deps, uris[0], uris), { code: 'cancelled' });
     return [...fake.texts('pick'), ...fake.texts('dialog')];
   };
-  const [prod, test] = ['prod', 'test'].map(
-    (name) => `Apply kustomization ${name} to test (namespace shop)?`,
-  );
+  const [prod, test] = ['prod', 'test'].map((name) => `Apply kustomization ${name} to test/shop?`);
   assert.deepEqual(await questions(['/prod/patches/cpu+memory.yaml']), [prod]);
   assert.deepEqual(await questions(['/prod/patches']), [prod]);
   assert.deepEqual(await questions(['/test/a.yaml']), [test]);
@@ -223,9 +221,7 @@ test('applies the overlay of a patch or base, names it, and asks if there are se
     'Select the overlay for base/kustomization.yaml in test\nbase\nprod\ntest',
     prod,
   ]);
-  assert.deepEqual(await questions(['/base/unlisted.yaml']), [
-    'Apply ConfigMap unlisted to test (namespace shop)?',
-  ]);
+  assert.deepEqual(await questions(['/base/unlisted.yaml']), ['Apply ConfigMap unlisted to test/shop?']);
 });
 
 test('asks again for an overlay if no CodeLens shows the choice, and lists the choice first', async () => {
@@ -397,9 +393,9 @@ test('while another tab is active, Apply Manifest names the open manifest, or as
   assert.deepEqual(fake.texts('open'), ['Apply Manifest']);
 
   await applyWithTabs({ '/app/a.yaml': configMap('a') });
-  assert.deepEqual(fake.texts('dialog'), ['Apply app/a.yaml to test (namespace shop)?']);
+  assert.deepEqual(fake.texts('dialog'), ['Apply app/a.yaml to test/shop?']);
 
   await applyWithTabs({ '/a.yaml': configMap('a'), '/new.yaml': configMap('b') }, 'a.yaml');
   assert.deepEqual(fake.texts('pick'), ['Select a manifest\nnew.yaml\na.yaml']);
-  assert.deepEqual(fake.texts('dialog'), ['Apply a.yaml to test (namespace shop)?']);
+  assert.deepEqual(fake.texts('dialog'), ['Apply a.yaml to test/shop?']);
 });

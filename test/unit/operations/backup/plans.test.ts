@@ -103,7 +103,7 @@ describe('both commands refuse', () => {
 describe('Back Up', () => {
   it('says that the set stops, and that the backup has the password, but not which', async () => {
     const plan = await database().plan(backingUp);
-    assert.match(textOf(plan), /db will be stopped meanwhile\..* The backup has the password/);
+    assert.match(textOf(plan), /db is down until the copy is done\..* The backup has the password/);
     assert.doesNotMatch(planText(plan) + textOf(plan), /first-secret/);
     assert.deepEqual((await backUpStep(database())).passwords, { POSTGRES_PASSWORD: 'first-secret' });
   });
@@ -189,7 +189,7 @@ describe('Restore', () => {
     const plan = await database().plan(restoring(await fakeBackup()));
     assert.match(
       textOf(plan),
-      /its 2 claims is replaced with the backup of db in ctx .*: postgres:18\.1, [\d :-]+ UTC \(3h ago\), 8Ki\./,
+      /its 2 claims is replaced with the backup of db in ctx\/shop: postgres:18\.1, [\d :-]+ UTC \(3h ago\), 8Ki\./,
     );
     assert.deepEqual([isDangerous(plan), secretsOf(plan), plan.kept], [true, [], []]);
   });

@@ -138,6 +138,6 @@ test('the title names no namespace if another one is deleted, too', async () => 
   const steps = [...plan.steps, { ...step, object: ref('Namespace', 'other') }];
   assert.deepEqual(
     [describePlace(plan, 'prod'), describePlace({ ...plan, steps }, 'prod')],
-    ['prod (namespace shop)', 'prod'],
+    ['prod/shop', 'prod'],
   );
 });

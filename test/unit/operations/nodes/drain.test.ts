@@ -196,7 +196,7 @@ test('a new pod on the node needs another confirmation only if its eviction has 
   api.put('Pod', 'done', { spec: { nodeName: 'n1' }, status: { phase: 'Succeeded' } });
   assert.deepEqual((await api.plan(drain)).findNews(confirmed), []);
   api.put('Pod', 'bare', { spec: { nodeName: 'n1' } }, readiness(true));
-  assert.match((await api.plan(drain)).findNews(confirmed).join(), /shop\/bare/);
+  assert.match((await api.plan(drain)).findNews(confirmed).join(), /bare won't come back/);
 });
 
 test("Drain is refused if StatefulSets can't be listed, because their pods would go at once", async () => {
@@ -209,7 +209,7 @@ test("a drain can't finish if a pod tolerates the cordon, and has no other node"
   const api = apiWithSet({ template: { spec: { tolerations: [{ operator: 'Exists' }] } } });
   assert.match(dialogText(await api.plan(drain))[0] ?? '', /^db-0, db-1 will return to the node/);
   api.put('Node', 'n2', { status: { conditions: [{ type: 'Ready', status: 'True' }] } });
-  assert.match(dialogText(await api.plan(drain))[0] ?? '', /should finish, but db-0, db-1 may return/);
+  assert.match(dialogText(await api.plan(drain)).join(), /should finish, but db-0, db-1 may return/);
 });
 
 test('the dialog names the price of a pod that is evicted only if its budget is relaxed', async () => {
@@ -224,7 +224,7 @@ test('a held pod waits for the minimum if its budget lets it go after all', asyn
   addBudget(api, { maxUnavailable: 1 });
   for (const pod of ['db-0', 'db-1']) tie(api, pod);
   const plan = await api.plan(drain);
-  assert.match(dialogText(plan).join(), /evicts up to 2 pods\. Pods that stay ready: 1 of 2 in db/);
+  assert.match(dialogText(plan).join(), /Evicts up to 2 pods\./);
   let turns = 0;
   const untilPeersAreReady = () => (++turns < 5 ? Promise.resolve() : Promise.reject(cancelled()));
   await assert.rejects(api.run(plan, { watches: { ...fakeWatches, untilPeersAreReady } }), {

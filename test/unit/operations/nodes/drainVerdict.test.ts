@@ -6,6 +6,7 @@ import { dialogText, dialogTitle } from '../../../../src/plans/dialog/dialogText
 import { isDangerous } from '../../../../src/plans/dialog/outcomes.ts';
 import type { Plan } from '../../../../src/plans/plan.ts';
 import type { EvictPodStep } from '../../../../src/plans/steps/evictPod.worker.ts';
+import { assertReadableDialog } from '../../../support/dialogRules.ts';
 import { fakeWatches } from '../../../support/fakeWatches.ts';
 import {
   addClaim,
@@ -21,7 +22,12 @@ import {
 
 const drain = { type: 'drain', node: 'n1' } as const;
 const HOST = 'kubernetes.io/hostname';
-const textOf = (plan: Plan): string => [dialogTitle('Drain?', plan), ...dialogText(plan)].join(' ');
+
+function textOf(plan: Plan): string {
+  assertReadableDialog(plan);
+  return [dialogTitle('Drain?', plan), ...dialogText(plan)].join(' ');
+}
+
 const needing = (requests: object, more: object = {}) => ({
   containers: [{ name: 'main', image: 'app:1', resources: { requests }, ...more }],
 });
@@ -69,8 +75,8 @@ function addBudget(api: FakeApi, app: string, status: object, metadata: object =
   });
 }
 
-const WILL = /The drain will finish\. This/;
-const BOTH_WAIT = /will finish, but db-0, db-1 will wait for the node/;
+const WILL = /^(?!.*[Ww]ait).*Evicts \d pods?, and will finish\./;
+const BOTH_WAIT = /Waiting for the node: db-0, db-1 .* will finish/;
 
 /** The spec of `db`, that of a pod on n2, and the verdict. */
 const placements: Record<string, readonly [own: object, other: object, RegExp]> = {
@@ -78,17 +84,17 @@ const placements: Record<string, readonly [own: object, other: object, RegExp]> 
   'CPU for one': [
     needing({ cpu: '600m' }),
     needing({ cpu: '1' }),
-    /will finish\. db-0 will wait until there is room/,
+    /^db-0 will wait until another node has room.* will finish/,
   ],
-  'no GPU': [needing({ 'example.com/gpu': '1' }), {}, /db-0, db-1 will wait until there is room, or a node/],
-  'a free host port': [onPort, {}, /will finish, but db-0 will wait for the node/],
+  'no GPU': [needing({ 'example.com/gpu': '1' }), {}, /Waiting for room: db-0, db-1/],
+  'a free host port': [onPort, {}, /^db-0 will wait for the node.* will finish/],
   'a taken host port': [onPort, onPort, BOTH_WAIT],
   'an anti-affinity': [rule('podAntiAffinity', 'web'), {}, BOTH_WAIT],
   "another pod's anti-affinity": [{}, rule('podAntiAffinity', 'db'), BOTH_WAIT],
   'an anti-affinity to another namespace': [rule('podAntiAffinity', 'web', { namespaces: ['x'] }), {}, WILL],
   'an affinity that is met': [rule('podAffinity', 'web'), {}, WILL],
   "an affinity that isn't met": [rule('podAffinity', 'cache'), {}, BOTH_WAIT],
-  'a spread that counts the cordoned node': [spread(), {}, /will finish, but db-0 will wait for the node/],
+  'a spread that counts the cordoned node': [spread(), {}, /^db-0 will wait for the node.* will finish/],
   'a spread that honors taints': [spread({ nodeTaintsPolicy: 'Honor' }), {}, WILL],
   'a soft spread': [spread({ whenUnsatisfiable: 'ScheduleAnyway' }), {}, WILL],
   'another scheduler': [{ schedulerName: 'other' }, {}, /should finish, but the scheduler of db-1 wasn't/],
@@ -118,7 +124,7 @@ test('the verdict is certain only if no other evicted pod can take the needed ro
     return textOf(await api.plan(drain));
   };
   assert.match(await textWith(2), /should finish, unless other evicted pods take the place of db-1/);
-  assert.match(await textWith(3), /The drain will finish\./);
+  assert.match(await textWith(3), /and will finish\./);
 });
 
 test('reads the pods of other nodes only until one has room, and of at most 20', async () => {
@@ -163,7 +169,7 @@ test("a Deployment's budget needs a node for the first successor", async () => {
 
 test('a Deployment that loses all its pods is named, and an alarm if they get no node', async () => {
   const moving = await deployment({}).plan(drain);
-  assert.match(textOf(moving), /ready pod until a new one has started: web\./);
+  assert.match(textOf(moving), /^web is down until a new pod is ready\./);
   assert.equal(isDangerous(moving), false);
   const stranded = await deployment({}, 1).plan(drain);
   assert.match(textOf(stranded), /No pod of web will be ready\..* web-1, web-2 will wait for the node/);
@@ -175,7 +181,7 @@ test('a pod that was created with its nodeName returns', async () => {
   api.put('Pod', 'web-1', {
     metadata: { managedFields: [{ fieldsV1: { 'f:spec': { 'f:nodeName': {} } } }] },
   });
-  assert.match(textOf(await api.plan(drain)), /can't finish\. web-1 will return to the node/);
+  assert.match(textOf(await api.plan(drain)), /can't finish\. Drain\? web-1 will return to the node/);
 });
 
 test("an operator may lift its budget, and a budget that can't count its pods is quoted", async () => {
@@ -193,7 +199,7 @@ test("an operator may lift its budget, and a budget that can't count its pods is
   });
   assert.match(textOf(await other.plan(drain)), /no eviction: jobs\.batch has no scale\. .* of Job dump\./);
   other.put('Pod', 'dump-x', { spec: { nodeName: 'n1' } });
-  assert.match(textOf(await other.plan(drain)), /The drain will finish/);
+  assert.match(textOf(await other.plan(drain)), /and will finish/);
 });
 
 const ignoring = { rules: [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget' }] }] };
@@ -239,7 +245,10 @@ test('the minimum counts on a member that is starting, also behind a budget', as
   const api = threeMembers(readiness(false));
   addBudget(api, 'db', {});
   const plan = await api.plan(drain);
-  assert.match(textOf(plan), /will finish after the start of db-2\. .* evicts 2 pods\. .*: 2 of 3 in db/);
+  assert.match(
+    textOf(plan),
+    /Evicts 2 pods, and will finish\. 1 workload stays up\. .* waits for the start of db-2/,
+  );
   assert.deepEqual(minimumsOf(plan), [2, 2]);
 });
 
@@ -306,7 +315,7 @@ test('a member and its arbiter go one at a time, and that is no alarm', async ()
     { metadata: { name: 'db-0', uid: 'db-0' } },
     readiness(true),
   );
-  assert.match(textOf(await api.plan(drain)), /No pod of arbiter will be ready/);
+  assert.match(textOf(await api.plan(drain)), /^arbiter is down/);
 });
 
 test("the verdict doesn't part a cause from its remedy", async () => {
@@ -314,7 +323,7 @@ test("the verdict doesn't part a cause from its remedy", async () => {
   const plan = await withSet(needing({}, { env })).plan(drain);
   const [first = '', second = ''] = dialogText(plan);
   assert.doesNotMatch(first, /^The drain/);
-  assert.match(`${first} ${second}`, /The drain will finish/);
+  assert.match(`${first} ${second}`, /and will finish/);
 });
 
 test('a plan for pods in 60 namespaces lists only the pods of each', async () => {
@@ -334,7 +343,7 @@ test("a Deployment's budget counts on the successor of a pod that is starting on
   const creationTimestamp = new Date(api.clock.date()).toISOString();
   api.put('Pod', 'web-2', { metadata: { creationTimestamp } }, readiness(false));
   addBudget(api, 'web', { currentHealthy: 1, desiredHealthy: 1 });
-  assert.match(textOf(await api.plan(drain)), /The drain will finish/);
+  assert.match(textOf(await api.plan(drain)), /and will finish/);
 });
 
 test('a pod follows the partner of its affinity to another node', async () => {
@@ -357,5 +366,5 @@ test("an ephemeral volume doesn't tie a successor, and a shared disk makes the v
 });
 
 test('names a member that an earlier drain has evicted', async () => {
-  assert.match(textOf(await threeMembers(terminating).plan(drain)), /after the start of db-2/);
+  assert.match(textOf(await threeMembers(terminating).plan(drain)), /waits for the start of db-2/);
 });

@@ -8,6 +8,6 @@ test("a dialog doesn't claim a deletion that was already under way", async () =>
   api.put('Pod', 'db-1', terminating);
   const textFor = async (name: string, force = false): Promise<string> =>
     dialogText(await api.plan({ type: 'deletePods', pods: [ref('Pod', name)], force })).join(' ');
-  assert.match(await textFor('db-0'), /re-creates pod db-0\b/);
-  assert.match(await textFor('db-1', true), /re-creates pod db-1\b/);
+  assert.doesNotMatch(await textFor('db-0'), /pods? db-1\b/);
+  assert.match(await textFor('db-1', true), /Re-creates pod db-1\b/);
 });

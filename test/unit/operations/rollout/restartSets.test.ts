@@ -20,10 +20,7 @@ test('restarts all selected workloads after one confirmation', async () => {
     runs.map(({ operation }) => operation),
     [{ type: 'restart', sets }],
   );
-  assert.match(
-    fake.texts('dialog').join(),
-    /^Restart the pods of 3 workloads in ctx \(namespace shop\)\?\nSelected: a, b, c\.$/,
-  );
+  assert.match(fake.texts('dialog').join(), /^Restart 3 workloads in ctx\/shop\?\nSelected: a, b, c\.$/);
 });
 
 test('names the kinds of selected workloads that have the same name', async () => {

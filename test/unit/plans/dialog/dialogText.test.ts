@@ -10,7 +10,7 @@ import { diff } from '../../../../src/plans/model/diff.ts';
 import type { DescribedEffect, Plan } from '../../../../src/plans/plan.ts';
 import { assertReadableDialog } from '../../../support/dialogRules.ts';
 import { planWith, podObject, risk } from '../../operations/support.ts';
-import { predicted, restart, scale, statefulSet } from '../support.ts';
+import { predicted, restart, scale, statefulSet, templateWith } from '../support.ts';
 
 const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', namespace: 'shop', name: 'db' } as const;
 const claim = (name: string) => ({ ...podObject(name), kind: 'PersistentVolumeClaim' });
@@ -142,9 +142,15 @@ test('only a danger has the warning icon, whatever Enter confirms', () => {
 });
 
 test('says that pods take turns only if they do', () => {
-  assert.deepEqual(dialogText(predicted(statefulSet(), restart)), [
-    '3 pods restart one at a time. At least 2 pods stay ready.',
-  ]);
+  assert.deepEqual(
+    dialogText(
+      predicted(
+        statefulSet({ spec: { template: { ...templateWith({}), metadata: { labels: { app: 'db' } } } } }),
+        restart,
+      ),
+    ),
+    ['3 pods restart one at a time. At least 2 pods stay ready.'],
+  );
   const deleting = predicted(
     statefulSet({ pods: 5, unready: [1], spec: { podManagementPolicy: 'Parallel' } }),
     () =>

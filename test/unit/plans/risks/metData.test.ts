@@ -256,11 +256,11 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
   ],
   'another series': [
     change('mysql:8.0.41', 'mysql:8.4.3'),
-    /^database-version: This upgrades db from MySQL 8.0 to 8.4/,
+    /^database-version: .* This upgrades db from MySQL 8.0 to 8.4/,
   ],
   'another series in a renamed container': [
     change('mysql:8.4', { image: 'mysql:8.0', name: 'db' }),
-    /^database-version: This downgrades/,
+    /^database-version: .* This downgrades/,
   ],
   'an older patch of Elasticsearch': [
     change('elasticsearch:9.5.3', 'elasticsearch:9.5.2'),
@@ -268,7 +268,7 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
   ],
   'an older patch of MySQL before 8.0.35': [
     change('mysql:8.0.36', 'mysql:8.0.34'),
-    /^database-version: This downgrades/,
+    /^database-version: .* This downgrades/,
   ],
   'pinning a floating tag': [
     change('mongo:8', 'mongo:8.0.29'),
@@ -440,7 +440,7 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
   ],
   'rolling back MySQL after it has started': [
     rollingBack('mysql:8.0.41', 'mysql:8.4.3', 'running'),
-    /^database-version: This downgrades/,
+    /^database-version: .* This downgrades/,
   ],
   'rolling back another build of PostgreSQL': [
     rollingBack('postgres:16', 'postgres:17-alpine', 'crashing'),
@@ -452,15 +452,15 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
       api.put('StatefulSet', 'db', { spec: templateOf('mysql:8.0.41'), status: { updateRevision: 'db-a' } });
       return api.plan({ type: 'unblock', set: db });
     },
-    /^database-version: This downgrades db from MySQL 8.4 to 8.0/,
+    /^database-version: .* This downgrades db from MySQL 8.4 to 8.0/,
   ],
   'an upgrade during a hold': [
     change('mysql:8.0.41', 'mysql:8.4.3', held),
-    /^database-version: This upgrades/,
+    /^database-version: .* This upgrades/,
   ],
   'continuing that upgrade': [
     staged({ type: 'continue', set: db, pods: 'all' }),
-    /^database-version: This upgrades/,
+    /^database-version: .* This upgrades/,
   ],
   'deleting a pod that gets a waiting image': [
     () => {
@@ -472,7 +472,7 @@ const rows: Record<string, readonly [plan: () => Promise<Plan>, dialog: RegExp]>
   ],
   'starting a set whose image has changed since its stop': [
     afterStop({ type: 'scale', set: db, replicas: 2 }),
-    /^database-version: This upgrades/,
+    /^database-version: .* This upgrades/,
   ],
   'rolling back that change': [afterStop(rollBack), CALM],
   'an upgrade of a stopped set': [

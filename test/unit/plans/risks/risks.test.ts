@@ -98,7 +98,7 @@ test('warns of the loss of a released volume that gets the reclaim policy Delete
     [item('Volume', 'pv', {}, released)],
     patch({ persistentVolumeReclaimPolicy: 'Delete' }),
   );
-  assert.deepEqual(summarizePlan(plan)[0], ['Data loss: PersistentVolume pv will be deleted.']);
+  assert.equal(summarizePlan(plan)[0], 'Data loss: PersistentVolume pv will be deleted.');
 });
 
 test("warns if a cluster-scoped object may own data that can't be listed", () => {

@@ -90,44 +90,46 @@ const stuck = ['old', 'old', 'stuck'];
 
 test('deleting the stuck pod names no other pod', () => {
   assert.deepEqual(dialogOf(updating(stuck), deletePod('db-2')), [
-    "Go? db-2 probably won't come back: Insufficient cpu on 1 of 1 node.",
-    'db-2 already fails this way. Lower the requests, or add capacity: the scheduler counts requests, not usage.',
-    'This deletes pod db-2.',
+    "db-2 probably won't come back: Insufficient cpu on 1 of 1 node. Go?",
+    'db-2 already fails this way.',
+    'Deletes pod db-2.',
     'If db-2 becomes ready, the rollout goes on.',
+    'Lower the requests, or add capacity: the scheduler counts requests, not usage.',
   ]);
 });
 
 test("deleting a healthy pod of a stuck set says that it won't come back", () => {
   const [title] = dialogOf(updating(stuck), deletePod('db-0'));
-  assert.match(title ?? '', /^Go\? db-0 probably won't come back/);
+  assert.match(title ?? '', /^db-0 probably won't come back/);
 });
 
 test("a change that needs no pod doesn't wait for the stuck one", () => {
   assert.deepEqual(dialogOf(updating(stuck), patch({ revisionHistoryLimit: 3 })), [
     'Go?',
-    'This changes StatefulSet db (revisionHistoryLimit 3 added).',
+    'Changes: StatefulSet db (revisionHistoryLimit 3 added)',
     'If db-2 becomes ready, the rollout goes on.',
   ]);
 });
 
 test('effects that wait for a pod are no facts', () => {
   assert.deepEqual(dialogOf(updating(stuck), scale(4)).slice(1), [
-    "The change can't finish while pod db-2 isn't ready.",
-    'This changes StatefulSet db (replicas 3 → 4), and may later create pod db-3.',
+    "Warning: The change can't finish while pod db-2 isn't ready.",
+    'Changes: StatefulSet db (replicas 3 → 4)',
+    'May later create pod db-3.',
   ]);
 });
 
-test('a delayed loss of data stays in the title and the text', () => {
+test('a delayed loss of data stays in the dialog', () => {
   const policy = { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } };
   const [title, loss] = dialogOf(statefulSet({ unready: [0], spec: policy }), scale(2));
-  assert.equal(title, 'Go? If the change goes on: Data will be lost.');
+  assert.equal(title, 'The data of db is at risk. Go?');
   assert.match(loss ?? '', /data-db-2/);
 
   const containers = [{ name: 'main', image: 'app:1', volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
   const withEmptyDir = updating(stuck, {}, { containers, volumes: [{ name: 'data', emptyDir: {} }] });
   assert.match(
     dialogOf(withEmptyDir, deletePod('db-2')).join('\n'),
-    /^Go\? If the rollout goes on: Files in emptyDir volumes will be lost\.\ndb has no persistent volume/,
+    /\nWarning: If the rollout goes on: db has no persistent volume/,
   );
 });
 
@@ -137,7 +139,7 @@ test('an obstacle that a pod meets only after a repair is a condition', () => {
   assert.equal(title, 'Go?');
   assert.match(
     lines.join('\n'),
-    /db-0 isn't ready\.\nIf the change goes on: db-2 won't come back .*disk=ssd/,
+    /db-0 isn't ready\.\nWarning: If the change goes on: db-2 won't come back .*disk=ssd/,
   );
 });
 
@@ -145,7 +147,7 @@ test('says that a pod below the partition gets an older revision', () => {
   const updateStrategy = { type: 'RollingUpdate', rollingUpdate: { partition: 3 } };
   const held = updating(['old', 'updated', 'updated'], { updateStrategy });
   assert.deepEqual(dialogOf(held, deletePod('db-2')).slice(0, 2), [
-    'Go? db-2 will get an older revision.',
+    'db-2 will get an older revision. Go?',
     'The partition undoes the update: image app:2 → app:1.',
   ]);
   assert.equal(dialogOf(held, deletePod('db-0'))[0], 'Go?');
@@ -155,10 +157,10 @@ test("a deletion isn't taken for the rollout that would replace the same pod", (
   const failed = nodeWith({ conditions: [{ type: 'Ready', status: 'Unknown' }] });
   const items = updating(['old', 'updated'], {}, { terminationGracePeriodSeconds: 30 });
   const [title] = dialogOf(items, deletePod('db-0'), failed);
-  assert.equal(title, "Go? A pod won't come back while a node isn't ready.");
+  assert.equal(title, "A pod won't come back while a node isn't ready. Go?");
 
   const text = dialogOf(updating(['stuck', 'old', 'old']), scale(2)).join('\n');
-  assert.match(text, /can't finish while pod db-0 isn't ready[^]*may later delete pod db-2/);
+  assert.match(text, /can't finish while pod db-0 isn't ready[^]*May later delete pod db-2/);
 });
 
 test("a container that can't start proves its failure, although its ConfigMap was written long before", () => {
@@ -166,7 +168,7 @@ test("a container that can't start proves its failure, although its ConfigMap wa
   const managedFields = [{ time: new Date(Date.now() - 3_600_000).toISOString() }];
   const items = updating(['old', 'old', 'broken'], {}, { containers });
   const [title] = dialogOf([...items, item('ConfigMap', 'settings', { managedFields })], deletePod('db-0'));
-  assert.match(title ?? '', /^Go\? db-0 probably won't come back/);
+  assert.match(title ?? '', /^db-0 probably won't come back/);
 });
 
 test('a loss that is a fact for one pod stays a condition for the others', () => {
@@ -191,13 +193,13 @@ test("a released hold doesn't promise a rollout that waits for a pod", () => {
   });
   const plan = predicted(updating(stuck, strategy(2)), patch(strategy(0)), nodeWith(ready));
   const text = dialogText(plan, { known: { continuesRollout: true } }).join('\n');
-  assert.doesNotMatch(text, /^The rollout goes on/m);
-  assert.match(text, /^If the change goes on: Re-creating db-0, db-1 applies another revision/m);
+  assert.doesNotMatch(text, /^Changes: .*pods? db-/m);
+  assert.match(text, /^Warning: If the change goes on: Re-creating db-0, db-1 applies another revision/m);
 });
 
 test('a revision whose pod has never become ready counts as failing, but not during its start', () => {
   const titleWith = (state: string) => dialogOf(updating(['old', 'old', state]), deletePod('db-0'))[0];
-  assert.match(titleWith('unready') ?? '', /^Go\? db-0 probably won't come back/);
+  assert.match(titleWith('unready') ?? '', /^db-0 probably won't come back/);
   assert.doesNotMatch(titleWith('starting') ?? '', /probably/);
 });
 

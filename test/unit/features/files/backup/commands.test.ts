@@ -40,7 +40,7 @@ test('Back Up names the size, the open window and the dump, and afterward what i
   });
   assert.match(
     fake.texts('dialog').join(),
-    /hold about 3Gi\. Keep this window open until it is done\. To avoid the stop, take a dump/,
+    /hold about 3Gi\. Keep this window open\. To avoid the stop, take a dump/,
   );
   assert.match(fake.texts('information').join(), /Left out: photos\./);
 });
@@ -48,7 +48,7 @@ test('Back Up names the size, the open window and the dump, and afterward what i
 test("Back Up names no size that it doesn't know", async () => {
   fake.reset('/place');
   await assert.rejects(run(backUpSet, {}), { code: 'cancelled' });
-  assert.match(fake.texts('dialog').join(), /(?<!hold about.*)Keep this window open until it is done\./);
+  assert.match(fake.texts('dialog').join(), /(?<!hold about.*)Keep this window open\./);
 });
 
 test('Restore asks again without room, with a button that names the deletion', async () => {

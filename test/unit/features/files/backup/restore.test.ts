@@ -410,7 +410,7 @@ describe('without room for both copies', asRoot, () => {
       assertRuns(set, present);
       assert.match(
         await dialogOf(set, { ...restoring(folder), mayDeleteFirst: true }),
-        /^Go on\? Its present data is deleted first/,
+        /^The present data is deleted first/,
       );
       await set.restore(folder, { mayDeleteFirst: true });
       assertRuns(set, saved);

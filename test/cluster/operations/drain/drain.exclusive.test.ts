@@ -319,10 +319,12 @@ test('a crowded node has a short dialog, with each fact once', async (t) => {
     }
   });
   assert.deepEqual((await ask(drainNode)).lines, [
-    'Drain node n1? Files in emptyDir volumes will be lost.',
-    'Lost volumes: uploads (files).',
-    'The drain will finish, but mysql-0, pg-0, redis-0, search-0 will wait for the node.',
-    'This cordons the node, and evicts 8 pods. Pods that stay ready: 0 of 1 in mysql, 0 of 1 in pg, 0 of 1 in redis, 0 of 1 in search, 2 of 3 in zk.',
+    'mysql, pg, redis and 1 more go down. Drain n1?',
+    'Down: mysql, pg, redis, search',
+    'Files lost: uploads (emptyDir files)',
+    'Waiting for the node: mysql-0, pg-0, redis-0, search-0',
+    'Evicts 8 pods, and will finish. 1 other workload stays up.',
+    "If the node won't return, use Replace Volume for mysql-0, pg-0, redis-0 and 1 more.",
   ]);
 });
 

@@ -352,15 +352,16 @@ function tabTitle({ question: { action, operation }, plan }: Proposal): string {
 
 /** Opens the whole plan, and returns whether the user confirms it there. */
 async function askInTab({ planTabs, settings }: ConfirmDeps, proposal: Proposal): Promise<boolean> {
-  const { question, plan } = proposal;
+  const { question, plan, news = [] } = proposal;
   const definition = savedDefinitionLines(question.operation);
   const text = planText(plan, [
     ['kubectl', kubectlLines(settings, proposal)],
     [vscode.l10n.t('Saved definition'), definition],
   ]);
   const title = dialogTitle(questionText(proposal), plan);
+  const changes = news.map((line) => vscode.l10n.t('New: {0}', line));
   const hint = vscode.l10n.t('Nothing has changed yet.');
-  const header = [title, locationText(proposal), detailText(proposal) ?? [], hint]
+  const header = [title, changes, locationText(proposal), detailText(proposal) ?? [], hint]
     .flat()
     .map(visible)
     .join('\n');

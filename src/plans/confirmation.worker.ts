@@ -132,21 +132,14 @@ function affectsEachPod(risk: DescribedRisk): boolean {
 /** Every value of a risk to data counts. Each item of a list is a term, so the list may get shorter. */
 function dataRiskTerms(risk: DescribedRisk): readonly Term[] {
   if (risk.level !== 'data' || repeatsDeletedData(risk)) return [];
-  const {
-    message: _message,
-    headline,
-    outcome: _outcome,
-    condition: _condition,
-    objects = [],
-    ...values
-  } = risk;
+  const { message, headline, outcome: _outcome, condition: _condition, objects = [], ...values } = risk;
   const fields = Object.entries<unknown>({ ...values, objects: objects.map(nameKey) });
   const podFields = affectsEachPod(risk) ? ['objects', 'pods', 'nodes'] : [];
   const decisive = fields.filter(([name]) => !podFields.includes(name)).map(([, value]) => value);
   const scalars = decisive.filter((value) => !Array.isArray(value));
   const items = decisive.filter((value) => Array.isArray(value)).flat();
   const keys = [keyOf(scalars), ...items.map((item) => keyOf(scalars, item))];
-  return keys.map((key) => ({ key, news: headline ?? l10n.t('More data is at risk.') }));
+  return keys.map((key) => ({ key, news: headline ?? message }));
 }
 
 function repeatsDeletedData(risk: DescribedRisk): boolean {

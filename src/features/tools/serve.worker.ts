@@ -80,9 +80,8 @@ export function serveTools(services: ViewServices): void {
       const message = l10n.t("{0} {1} doesn't exist.", named.kind, named.name);
       throw new UserError({ code: 'not-found', message });
     }
-    const risks = (level: string) =>
-      plan.risks.filter((risk) => risk.level === level).map(({ message }) => message);
-    const lines = [...risks('refusal'), ...summarizePlan(plan).flat(), ...risks('detail')];
+    const refusals = plan.risks.filter(({ level }) => level === 'refusal').map(({ message }) => message);
+    const lines = [...refusals, ...summarizePlan(plan)];
     const [context, refused] = [shown.store.context, findRefusal(plan) !== undefined];
     return {
       overview: {

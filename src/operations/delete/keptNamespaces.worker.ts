@@ -64,7 +64,9 @@ export async function findKeptNamespaces(
     if (objects.length > 0) return { type: 'contents', objects };
     const { risks = [] } = await trySteps(snapshot, [...admission, step]);
     if (risks.some(isRefusal)) return { type: 'denied' };
-    const unread = PROTECTED.filter((type) => isUnchecked(snapshot, type, name));
+    const unread = [...PROTECTED, types.Secret, types.ConfigMap].filter((type) =>
+      isUnchecked(snapshot, type, name),
+    );
     if (unread.length > 0) return { type: 'unchecked', resources: unread.map(({ resource }) => resource) };
     const secret = passwords.find(({ namespace }) => namespace === name)?.name;
     return secret === undefined ? undefined : { type: 'password', secret };

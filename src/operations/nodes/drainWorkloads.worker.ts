@@ -79,7 +79,7 @@ function deploymentRisks(model: Model): readonly Risk[] {
   const byDuration = Map.groupBy(emptied, (pods) => pods.every(({ uid }) => model.stranded.has(uid)));
   return [...byDuration].map(([isLasting, all]) => ({
     code: 'drain-outage',
-    names: all.map(([pod]) => workloadOf(pod as PodItem).name),
+    deployments: all.map(([pod]) => workloadOf(pod as PodItem)),
     isLasting,
   }));
 }

@@ -62,7 +62,7 @@ export const availabilityRiskTypes = {
     outcome: ({ isTemporary }) => ({
       kind: 'down',
       reason: '',
-      ...(isTemporary && { rank: 1, aside: l10n.t('until a new pod is ready') }),
+      ...(isTemporary && { rank: 1, isBrief: true, aside: l10n.t('until a new pod is ready') }),
     }),
   }),
   majority: defineRisk<Quorum>({

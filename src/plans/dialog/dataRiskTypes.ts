@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Basis } from '../../systems/dataLocation.ts';
 import { namesText, objectsText } from '../model/changeText.ts';
+import type { Workload } from '../model/workloads.ts';
 import { defineRisk, type Names, type Objects, sentences, type Wording } from './riskType.ts';
 
 interface Loss extends Objects<{ size?: string | undefined }> {
@@ -116,7 +117,7 @@ export const dataRiskTypes = {
     level: 'data',
     losesData: false,
     message: ({ node }) => l10n.t("Node {0} is ready, so you probably don't need force there.", node),
-    outcome: adviceOnNode,
+    outcome: (values) => ({ ...adviceOnNode(values), rank: 1 }),
   }),
   'node-not-ready': defineRisk<{ node: string }>({
     meaning: "The node of a force-deleted pod isn't ready",
@@ -152,7 +153,7 @@ export const dataRiskTypes = {
         objectsText(objects),
       ),
   }),
-  'empty-dir': defineRisk<{ name: string; volumes: Names; hasClaims: boolean; isDatabase?: boolean }>({
+  'empty-dir': defineRisk<Workload & { volumes: Names; hasClaims: boolean; isDatabase?: boolean }>({
     meaning: 'A pod loses its data in an `emptyDir`',
     level: 'data',
     losesData: true,
@@ -166,16 +167,15 @@ export const dataRiskTypes = {
             names,
           );
     },
-    outcome: ({ volumes, isDatabase }) =>
-      isDatabase
-        ? { kind: 'dataLost', rank: 1 }
-        : {
-            kind: 'filesLost',
-            aside: `emptyDir ${namesText(volumes, 3)}`,
-            reason: l10n.t('They are in emptyDir volumes: {0}.', namesText(volumes, 3)),
-          },
+    outcome: ({ kind, namespace, name, volumes, isDatabase }) => ({
+      workloads: [{ kind, namespace, name }],
+      kind: isDatabase ? 'dataLost' : 'filesLost',
+      rank: 1,
+      aside: `emptyDir ${namesText(volumes, 3)}`,
+      reason: isDatabase ? undefined : l10n.t('They are in emptyDir volumes: {0}.', namesText(volumes, 3)),
+    }),
   }),
-  'container-files': defineRisk<UnkeptDirectory & { name: string }>({
+  'container-files': defineRisk<UnkeptDirectory & Workload>({
     meaning: "The data directory of a known system is, or may be, outside the pod's volumes",
     level: 'data',
     losesData: true,
@@ -188,7 +188,10 @@ export const dataRiskTypes = {
           : l10n.t('The data that {0} has now may be lost with the pod.', name),
       ),
     headline: ({ name, isCertain }) => (isCertain ? undefined : l10n.t('{0} may lose data.', name)),
-    outcome: ({ isCertain }) => ({ kind: isCertain ? 'dataLost' : 'dataAtRisk' }),
+    outcome: ({ kind, namespace, name, isCertain }) => ({
+      workloads: [{ kind, namespace, name }],
+      kind: isCertain ? 'dataLost' : 'dataAtRisk',
+    }),
   }),
   'host-path': defineRisk<Objects<{ node?: string }> & { paths: Names; isClosed: boolean }>({
     meaning: "A StatefulSet's pod may leave its data behind in a `hostPath`",

@@ -54,7 +54,7 @@ interface Title {
 function titleOf(all: readonly Outcome[]): Title | undefined {
   const worst = all.find(isGrave);
   if (!worst) return undefined;
-  const { title, sentences: hasSentences } = traitsOf(worst.kind);
+  const { title, sentences: hasSentences } = traitsOf(worst.isBrief ? 'brieflyDown' : worst.kind);
   const isPeer = (one: Outcome): boolean =>
     one !== worst && one.kind === worst.kind && one.rank === worst.rank;
   const peers = title && !hasSentences ? all.filter(isPeer) : [];
@@ -65,15 +65,8 @@ function titleOf(all: readonly Outcome[]): Title | undefined {
   return { text: peers.length > 0 ? general : (worst.headline ?? general), outcomes };
 }
 
-/** Adds the namespace to names that several workloads have. */
-function namesOf(outcomes: readonly Outcome[], among = outcomes): readonly string[] {
-  const namespaces = (name: string): number =>
-    new Set(among.filter(({ names }) => names.includes(name)).map(({ workloads }) => workloads[0]?.namespace))
-      .size;
-  const all = outcomes.flatMap(({ names, workloads: [first] }) =>
-    names.map((name) => (first?.namespace && namespaces(name) > 1 ? `${first.namespace}/${name}` : name)),
-  );
-  return [...new Set(all)];
+function namesOf(outcomes: readonly Outcome[]): readonly string[] {
+  return [...new Set(outcomes.flatMap(({ names }) => names))];
 }
 
 interface TextOptions {
@@ -137,21 +130,19 @@ interface Lines {
   readonly hidden: number;
 }
 
-/** Lists the names in one line. If the title has them all, it gives the reason instead. */
+/** Lists the names in one line. If the title has them all, it gives the reasons instead. */
 function listLines(kind: OutcomeKind, outcomes: readonly Outcome[], title?: Title, advised?: Outcome): Lines {
   const names = namesOf(outcomes);
-  const [first] = outcomes;
-  const isInTitle = title?.outcomes.length === outcomes.length && title.outcomes[0].kind === kind;
-  if (isInTitle && names.length <= MAX_TITLE_NAMES)
-    return { lines: outcomes.map(({ reason, message }) => reason ?? message), hidden: 0 };
-  const items = outcomes.map((one) => {
-    const text = namesText(namesOf([one], outcomes), MAX_NAMES);
-    return one.aside ? `${text} (${one.aside})` : text;
+  const inTitle = title?.outcomes[0].kind === kind ? title.outcomes : [];
+  const reasons = inTitle.map(({ reason, message }) => reason ?? message);
+  const isInTitle = inTitle.length > 0 && namesOf(inTitle).length === names.length;
+  if (isInTitle && names.length <= MAX_TITLE_NAMES) return { lines: reasons, hidden: 0 };
+  const items = names.map((name) => {
+    const aside = names.length <= MAX_ASIDES && outcomes.find((one) => one.names.includes(name))?.aside;
+    return aside ? `${name} (${aside})` : name;
   });
-  const hasAsides = outcomes.length <= MAX_ASIDES && outcomes.some(({ aside }) => aside);
-  const list = hasAsides ? [...new Set(items)].join(', ') : namesText(names, MAX_NAMES);
-  const line = labeled(kind, list || (first?.message ?? ''));
-  const { wayOut } = outcomes.includes(advised as Outcome) ? {} : (outcomes.find((one) => one.wayOut) ?? {});
+  const line = labeled(kind, namesText(items, MAX_NAMES) || (outcomes[0]?.message ?? ''));
+  const wayOut = advised?.kind !== kind && outcomes.find((one) => one.wayOut)?.wayOut;
   return { lines: [wayOut ? `${line}. ${wayOut}` : line], hidden: 0 };
 }
 
@@ -163,12 +154,14 @@ function sentenceLines(
   advised?: Outcome,
 ): Lines {
   const { sentences: most = 0, alarms: isAboutData } = traitsOf(kind);
-  // Each danger to data keeps its own advice. Of other risks, one stands for all with its code.
-  const isRepeated = (one: Outcome): boolean =>
-    !isAboutData && one.names.length > 0 && one.risk !== undefined && !isGrave(one);
-  const groups = [
-    ...Map.groupBy(outcomes, (one) => (isRepeated(one) ? one.risk?.code : one)).values(),
-  ].flatMap((group) => (namesOf(group).length < group.length ? group.map((one) => [one]) : [group]));
+  // Each danger keeps its own advice. Of other risks, one stands for those with its code and other names.
+  const byCode = Map.groupBy(outcomes, (one) =>
+    isAboutData || one.headline ? one : (one.risk?.code ?? one),
+  );
+  const parts = [...byCode.values()].map((same) =>
+    namesOf(same).length < same.length ? same.map((one) => [one]) : [same],
+  );
+  const groups = [...parts.flatMap((part) => part.slice(0, 1)), ...parts.flatMap((part) => part.slice(1))];
   const lines = groups.slice(0, most).flatMap(([one, ...others]) => {
     if (!one) return [];
     const isInTitle = one === title?.outcomes[0];

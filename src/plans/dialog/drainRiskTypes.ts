@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { sentence } from '../../base/text.ts';
 import { namesText, objectsText, qualifiedName } from '../model/changeText.ts';
-import { outcomeKinds } from './outcomeKinds.ts';
+import type { Workload } from '../model/workloads.ts';
 import { defineRisk, type Names, type Objects, sentences } from './riskType.ts';
 
 /** What keeps pods on a node. */
@@ -69,16 +69,20 @@ export const drainRiskTypes = {
     level: 'other',
     message: ({ objects }) => l10n.t('Interrupted Jobs: {0}.', objectsText(objects, 3)),
   }),
-  'drain-outage': defineRisk<{ names: Names; isLasting: boolean }>({
+  'drain-outage': defineRisk<{ deployments: readonly Workload[]; isLasting: boolean }>({
     meaning: 'A drain evicts all ready pods of a Deployment',
     level: 'availability',
-    message: ({ names, isLasting }) =>
+    headline: ({ deployments, isLasting }) =>
+      isLasting ? l10n.t('No pod of {0} will be ready.', objectsText(deployments, 3)) : undefined,
+    message: ({ deployments, isLasting }) =>
       isLasting
-        ? l10n.t('No pod of {0} will be ready.', namesText(names, 3))
-        : l10n.t('Without a ready pod until a new one has started: {0}.', namesText(names, 6)),
-    headline: ({ names, isLasting }) =>
-      isLasting ? outcomeKinds.down.title(namesText(names, 3), names.length === 1) : undefined,
-    outcome: ({ names, isLasting }) => ({ kind: isLasting ? 'down' : 'brieflyDown', names, reason: '' }),
+        ? l10n.t('No pod of {0} will be ready.', objectsText(deployments, 3))
+        : l10n.t('Without a ready pod until a new one has started: {0}.', objectsText(deployments, 6)),
+    outcome: ({ deployments, isLasting }) => ({
+      kind: isLasting ? 'down' : 'brieflyDown',
+      workloads: deployments,
+      reason: '',
+    }),
   }),
   'drain-empty-dir': defineRisk<Objects<{ volumes?: Names }>>({
     meaning: 'A drain evicts pods with `emptyDir` volumes. kubectl needs `--delete-emptydir-data`',

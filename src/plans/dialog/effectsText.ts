@@ -6,16 +6,18 @@ import {
   namesText,
   objectsText,
   qualifiedName,
+  rankOf,
   shortChangeText,
 } from '../model/changeText.ts';
 import { nameKey } from '../model/item.ts';
 import { kindsText } from '../model/kindsText.ts';
 import { isAmong, type ObjectRef, stepObjects } from '../model/refs.ts';
+import { workloadKey, workloadsOf } from '../model/workloads.ts';
 import type { DescribedEffect, Drain, Plan } from '../plan.ts';
 import type { Extra } from './extrasText.ts';
 import { newSetsText } from './metDataText.ts';
 import { compareKinds } from './outcomeKinds.ts';
-import { type Outcome, workloadKey, workloadsOf } from './outcomes.ts';
+import type { Outcome } from './outcomes.ts';
 import { hasRisk, isAdmitted, isDerived, isReturnChecked } from '../planFacts.ts';
 import { sentences } from './riskType.ts';
 
@@ -145,7 +147,9 @@ function changesText(
     const changes = own.filter((change) => !isRestartMark(change) && !paths.includes(change.path));
     return changes.length > 0 ? { object, changes } : [];
   });
-  const groups = [...Map.groupBy(all, ({ changes }) => JSON.stringify(changes)).values()];
+  const importance = ({ changes }: (typeof all)[number]): number => Math.min(...changes.map(rankOf));
+  const sorted = all.toSorted((a, b) => importance(a) - importance(b));
+  const groups = [...Map.groupBy(sorted, ({ changes }) => JSON.stringify(changes)).values()];
   const parts = groups.slice(0, MAX_CHANGED_OBJECTS).map((group) => {
     const objects = group.map(({ object }) => object);
     const fields = shortChangeText(group[0]?.changes ?? []);

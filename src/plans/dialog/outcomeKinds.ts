@@ -17,7 +17,7 @@ export const outcomeKinds = {
     word: () => l10n.t('Data lost'),
     title: (names) => (names ? l10n.t('{0} will lose data.', names) : l10n.t('Data will be lost.')),
     alarms: true,
-    sentences: 2,
+    sentences: 3,
   },
   dataAtRisk: {
     word: () => l10n.t('Data at risk'),
@@ -59,7 +59,7 @@ export const outcomeKinds = {
   unchecked: { sentences: 2 },
   note: { sentences: 3 },
   managed: { sentences: 1 },
-  wayOut: { sentences: 2 },
+  wayOut: { sentences: 3 },
   /** Only Show Plan has these. */
   detail: { sentences: 0 },
 } satisfies Record<string, KindOfOutcome>;

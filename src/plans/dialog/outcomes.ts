@@ -1,9 +1,10 @@
 // Derives what happens to each workload. The dialog, Show Plan, `kube-sets plan` and agents all show this.
 import * as l10n from '@vscode/l10n';
+import { isSetKind } from '../../state/objects/refs.ts';
 import { namesText, objectsText } from '../model/changeText.ts';
 import { nameKey } from '../model/item.ts';
 import type { ObjectRef } from '../model/refs.ts';
-import type { Workload } from '../model/workloads.ts';
+import { type Workload, workloadKey, workloadsOf } from '../model/workloads.ts';
 import type { Doubt, Drain, Plan } from '../plan.ts';
 import { compareKinds, type OutcomeKind, traitsOf } from './outcomeKinds.ts';
 import { hasRisk } from '../planFacts.ts';
@@ -33,13 +34,19 @@ const DEFAULT_KINDS: Record<RiskLevel, OutcomeKind> = {
 export function findOutcomes(plan: Plan): readonly Outcome[] {
   const { drain } = plan;
   const risks = plan.risks.filter(({ level }) => level !== 'refusal');
+  const workloads = [...Object.values(plan.workloads ?? {}), ...plan.availability.map(({ set }) => set)];
+  const sets = Map.groupBy(
+    workloads.filter(({ kind }) => isSetKind(kind)),
+    ({ name }) => name,
+  );
+  const ofRisks = risks.map((risk) => ofRisk(plan, sets, risk));
   const all = drain
-    ? [...risks.flatMap((risk) => ofDrainRisk(plan, drain, risk)), ...drainOutcomes(plan, drain)]
-    : risks.map((risk) => ofRisk(plan, risk));
+    ? [...ofRisks.flatMap((one) => inDrain(drain, one)), ...drainOutcomes(plan, drain)]
+    : ofRisks;
   // Beside a danger, it is enough that the effects name the pods.
   const ended = all.some(({ risk }) => risk && isDanger(risk)) ? [] : endedPods(plan);
   const isCalm = ({ risk }: Outcome): number => Number(!risk || !isDanger(risk));
-  return [...all, ...ended].sort(
+  return withNamespaces([...all, ...ended]).toSorted(
     (a, b) => compareKinds(a.kind, b.kind) || isCalm(a) - isCalm(b) || (a.rank ?? 0) - (b.rank ?? 0),
   );
 }
@@ -63,41 +70,28 @@ function isDanger({ headline, level, losesData }: DescribedRisk): boolean {
   return headline !== undefined || level === 'data' || losesData;
 }
 
-export function workloadKey({ kind, namespace, name }: Workload): string {
-  return `${namespace}/${name}/${kind}`;
-}
-
-/** Returns the workloads of objects, each only once. */
-export function workloadsOf({ workloads = {} }: Plan, objects: readonly ObjectRef[]): readonly Workload[] {
-  const all = objects.flatMap((object) => workloads[nameKey(object)] ?? []);
-  return [...new Map(all.map((workload) => [workloadKey(workload), workload])).values()];
-}
-
-function ofRisk(plan: Plan, risk: DescribedRisk): Outcome {
-  const { level, headline, message, outcome = {} } = risk;
-  const { workloads, name } = subjectOf(plan, risk);
+/** Returns the outcome of a risk. `sets` has the plan's sets by name. */
+function ofRisk(plan: Plan, sets: ReadonlyMap<string, readonly Workload[]>, risk: DescribedRisk): Outcome {
+  const { level, headline, message, objects = [], outcome = {} } = risk;
+  const { set, namespace }: { code: string; set?: string; namespace?: string } = risk;
+  const named = sets.get(set ?? '')?.filter((one) => one.namespace === (namespace ?? one.namespace)) ?? [];
+  const workloads = outcome.workloads ?? (set === undefined ? workloadsOf(plan, objects) : named.slice(0, 1));
+  const names = outcome.names ?? (set === undefined ? workloads.map(({ name }) => name) : [set]);
   const byLevel = level === 'other' && isDanger(risk) ? 'warning' : DEFAULT_KINDS[level];
-  const names = workloads.length > 0 || name === undefined ? workloads.map((one) => one.name) : [name];
-  const kind = outcome.kind ?? byLevel;
-  if (kind === 'blocked' && names.length === 0) names.push(objectsText(risk.objects ?? [], 3));
-  return { ...outcome, kind, names: outcome.names ?? names, workloads, headline, message, risk };
+  return { ...outcome, kind: outcome.kind ?? byLevel, names, workloads, headline, message, risk };
 }
 
-/** A risk names its set, its pod or its objects. The name of a Deployment's ReplicaSet has a hash. */
-function subjectOf(plan: Plan, risk: DescribedRisk): { workloads: readonly Workload[]; name?: string } {
-  const values: { code: string; set?: string; name?: string; pod?: string; namespace?: string } = risk;
-  const isOfPods = risk.code === 'empty-dir' || risk.code === 'container-files';
-  const name = values.set ?? (isOfPods ? values.name : undefined);
-  if (name === undefined) {
-    const pods = plan.effects.filter((effect) => effect.kind === 'Pod' && effect.name === values.pod);
-    return { workloads: workloadsOf(plan, risk.objects ?? pods) };
-  }
-  const candidates = [...Object.values(plan.workloads ?? {}), ...plan.availability.map(({ set }) => set)];
-  const isNamed = (one: Workload): boolean =>
-    one.name === (one.kind === 'Deployment' ? name.replace(/-\w+$/, '') : name) &&
-    one.namespace === (values.namespace ?? one.namespace);
-  const workload = candidates.find(isNamed);
-  return { workloads: workload ? [workload] : [], name };
+/** Adds the namespace to the names that several workloads have. */
+function withNamespaces(outcomes: readonly Outcome[]): readonly Outcome[] {
+  const byName = Map.groupBy(
+    outcomes.flatMap(({ workloads }) => workloads),
+    ({ name }) => name,
+  );
+  return outcomes.map((outcome) => {
+    const [own] = outcome.workloads;
+    const hasTwin = own && byName.get(own.name)?.some(({ namespace }) => namespace !== own.namespace);
+    return hasTwin ? { ...outcome, names: outcome.names.map((name) => `${own.namespace}/${name}`) } : outcome;
+  });
 }
 
 /** Pods that are deleted for good on request are no risk, but Enter must not confirm it. */
@@ -120,13 +114,18 @@ function endedPods(plan: Plan): readonly Outcome[] {
   return [{ kind: 'staysDown', names, workloads, headline: message, message, reason: '' }];
 }
 
-function ofDrainRisk(plan: Plan, drain: Drain, risk: DescribedRisk): readonly Outcome[] {
+function inDrain(drain: Drain, outcome: Outcome): readonly Outcome[] {
+  const { risk, kind } = outcome;
   // The drain itself lists the pods that wait.
-  if (risk.code === 'obstacle' && risk.awaitsUncordon && !risk.condition) return [];
-  const outcome = ofRisk(plan, risk);
+  if (risk?.code === 'obstacle' && risk.awaitsUncordon && !risk.condition) return [];
   // It doesn't matter where a pod that stays could start. A finalizer is among the blockers.
-  if (risk.code === (risk.condition ? 'obstacle' : 'finalizer')) return [{ ...outcome, kind: 'detail' }];
-  if (outcome.kind !== 'down' && outcome.kind !== 'noQuorum') return [outcome];
+  if (risk?.code === (risk?.condition ? 'obstacle' : 'finalizer')) return [{ ...outcome, kind: 'detail' }];
+  if (risk?.code === 'drain-outage')
+    return risk.deployments.map((workload) => {
+      const message = traitsOf(kind).title?.(workload.name, true) ?? '';
+      return { ...outcome, names: [workload.name], workloads: [workload], headline: message, message };
+    });
+  if (kind !== 'down' && kind !== 'noQuorum') return [outcome];
   const keys = outcome.workloads.map(workloadKey);
   const { unready = [] } = drain.sets.find(({ set }) => keys.includes(workloadKey(set))) ?? {};
   if (unready.length === 0) return [outcome];

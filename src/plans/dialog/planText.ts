@@ -3,16 +3,15 @@
 import * as l10n from '@vscode/l10n';
 import { memo } from '../../base/memo.ts';
 import { visible } from '../../base/visible.ts';
-import type { Permission } from '../../kube/api/types.ts';
-import { changeText, type FieldChange, objectLabel } from '../model/changeText.ts';
+import { changeText, type FieldChange, objectLabel, permissionText } from '../model/changeText.ts';
 import type { ObjectRef } from '../model/refs.ts';
-import type { Workload } from '../model/workloads.ts';
+import { type Workload, workloadKey, workloadsOf } from '../model/workloads.ts';
 import type { DescribedEffect, Plan } from '../plan.ts';
-import { effectLines, isRestartMark, readyText } from './effectsText.ts';
+import { isRestartMark, readyText } from './effectsText.ts';
 import { extrasText } from './extrasText.ts';
 import { newSetLines } from './metDataText.ts';
 import { compareKinds, labeled, type OutcomeKind } from './outcomeKinds.ts';
-import { findOutcomes, type Outcome, workloadKey, workloadsOf } from './outcomes.ts';
+import { findOutcomes, type Outcome } from './outcomes.ts';
 import { podsReturn } from '../planFacts.ts';
 
 type Section = readonly [title: string, lines: readonly string[]];
@@ -26,7 +25,7 @@ export function planText(plan: Plan, more: readonly Section[] = []): string {
   const extras = extrasText(plan.extras, podsReturn(plan));
   const sections: readonly Section[] = [
     [l10n.t('Refused'), refusals.map(({ message }) => `! ${message}`)],
-    ...workloadSections(plan),
+    ...workloadSections(plan, findOutcomes(plan)),
     [l10n.t('Steps'), [...(extras ? [extras] : []), ...plan.steps.map(({ text }, i) => `${i + 1}. ${text}`)]],
     [l10n.t('Permissions'), [...new Set(plan.permissions.map(permissionText))]],
     ...more,
@@ -37,11 +36,14 @@ export function planText(plan: Plan, more: readonly Section[] = []): string {
   return [...totalText(plan), ...blocks].map((block) => `${block}\n`).join('\n');
 }
 
-/** Returns the outcomes and the main effects in lines, for a language model. */
+/** Returns the lines for a language model, which may get only the first ones. So all outcomes lead. */
 export function summarizePlan(plan: Plan): readonly string[] {
-  const outcomes = findOutcomes(plan);
-  const lines = [extrasText(plan.extras, podsReturn(plan)), ...effectLines(plan, outcomes)];
-  return [...outcomes.map(outcomeText), ...lines].filter(Boolean);
+  const effects = workloadSections(plan, []).flatMap(([, lines]) => lines.map((line) => line.trim()));
+  return [
+    ...findOutcomes(plan).map(outcomeText),
+    extrasText(plan.extras, podsReturn(plan)),
+    ...effects,
+  ].filter(Boolean);
 }
 
 function totalText({ effects }: Plan): readonly string[] {
@@ -56,7 +58,7 @@ function totalText({ effects }: Plan): readonly string[] {
 }
 
 /** What belongs to no workload, or to several, has one block. The order follows the worst outcome of each. */
-function workloadSections(plan: Plan): readonly Section[] {
+function workloadSections(plan: Plan, all: readonly Outcome[]): readonly Section[] {
   const blocks = new Map<string, { readonly title: string; readonly lines: string[] }>();
   const add = ([workload, other]: readonly Workload[], ...lines: readonly string[]): void => {
     const own = other ? undefined : workload;
@@ -64,7 +66,7 @@ function workloadSections(plan: Plan): readonly Section[] {
     memo(blocks, own ? workloadKey(own) : '', () => ({ title, lines: [] })).lines.push(...lines);
   };
   const of = (object: ObjectRef): readonly Workload[] => workloadsOf(plan, [object]);
-  const outcomes = Object.groupBy(findOutcomes(plan), ({ kind }) =>
+  const outcomes = Object.groupBy(all, ({ kind }) =>
     compareKinds(kind, 'warning') <= 0 ? 'serious' : 'calm',
   );
   for (const outcome of outcomes.serious ?? []) add(outcome.workloads, `! ${outcomeText(outcome)}`);
@@ -125,11 +127,4 @@ function effectText(effect: DescribedEffect, isInWorkload: boolean): string {
     isDelayed && l10n.t('delayed'),
   ].filter(Boolean);
   return `${ACTION_SYMBOLS[action]} ${labelOf(effect, isInWorkload)} (${notes.join(', ')})`;
-}
-
-export function permissionText({ verb, resource, subresource, namespace }: Permission): string {
-  const what = subresource === undefined ? resource : `${resource}/${subresource}`;
-  return namespace === undefined
-    ? `${verb} ${what}`
-    : l10n.t('{0} {1} in namespace {2}', verb, what, namespace);
 }

@@ -1,4 +1,5 @@
 import type { ObjectRef } from '../model/refs.ts';
+import type { Workload } from '../model/workloads.ts';
 import type { OutcomeKind } from './outcomeKinds.ts';
 
 /**
@@ -34,8 +35,12 @@ export interface Wording {
   readonly kind?: OutcomeKind | undefined;
   /** The order within a kind. The default is 0. */
   readonly rank?: number | undefined;
-  /** What it happens to, if that isn't the risk's workload. */
+  /** The default follows from the risk's `set`, or else its `objects`. */
+  readonly workloads?: readonly Workload[] | undefined;
+  /** What it happens to, if that isn't the workload. */
   readonly names?: Names | undefined;
+  /** True for an outage that ends with a restart. */
+  readonly isBrief?: boolean;
   /** A few words that follow the names in a list, such as `1 of 3 ready`. */
   readonly aside?: string | undefined;
   /** What the headline and the way out leave to say. The default is the message. */

@@ -115,7 +115,7 @@ function asConditional({
   condition,
   headline,
   message,
-  outcome: { kind, reason = message, wayOut } = {},
+  outcome: { kind, workloads, reason = message, wayOut } = {},
 }: DescribedRisk): Pick<DescribedRisk, 'level' | 'headline' | 'message' | 'outcome'> {
   const conditional = (text: string): string =>
     condition === 'change'
@@ -124,6 +124,7 @@ function asConditional({
   const dataOutcome: Wording = {
     kind: kind === 'filesLost' || kind === 'warning' ? 'warning' : 'dataAtRisk',
     reason: headline ? reason : conditional(kind === 'filesLost' ? message : reason),
+    workloads,
     wayOut,
   };
   const isDetail = condition === 'rollout' && level !== 'data';

@@ -3,6 +3,7 @@ import { isMap } from '../../base/json.ts';
 import { listText } from '../../base/listText.ts';
 import { isCredentialName, maskCredentials } from '../../base/mask.ts';
 import { compareNames, parsePodName } from '../../domain/names.ts';
+import type { Permission } from '../../kube/api/types.ts';
 import type { Change } from './diff.ts';
 import type { ObjectRef } from './refs.ts';
 
@@ -84,7 +85,9 @@ const IMPORTANT_FIELDS = [
 ];
 const FIELD_ORDER = [...IMPORTANT_FIELDS, /\.image$/, /^/];
 
-const rankOf = ({ path }: FieldChange): number => FIELD_ORDER.findIndex((pattern) => pattern.test(path));
+/** Returns a lower number for a field that matters more. */
+export const rankOf = ({ path }: FieldChange): number =>
+  FIELD_ORDER.findIndex((pattern) => pattern.test(path));
 
 /** Describes up to `most` changes on one line, such as `replicas 5 → 2; main: image db:1 → db:2`. */
 export function changeText(changes: readonly FieldChange[], most = MAX_CHANGES): string {
@@ -192,7 +195,7 @@ export function namesText(names: readonly string[], most = MAX_NAMES, shortestRa
 
 /** Like {@link namesText}. Adds the namespaces if there are several. */
 export function objectsText(
-  objects: readonly ObjectRef[],
+  objects: readonly Pick<ObjectRef, 'namespace' | 'name'>[],
   most?: number,
   isMixed = objects.some(({ namespace }) => namespace !== objects[0]?.namespace),
 ): string {
@@ -206,4 +209,11 @@ export function qualifiedName({ namespace, name }: Pick<ObjectRef, 'namespace' |
 
 export function objectLabel(object: Pick<ObjectRef, 'kind' | 'namespace' | 'name'>): string {
   return `${object.kind} ${qualifiedName(object)}`;
+}
+
+export function permissionText({ verb, resource, subresource, namespace }: Permission): string {
+  const what = subresource === undefined ? resource : `${resource}/${subresource}`;
+  return namespace === undefined
+    ? `${verb} ${what}`
+    : l10n.t('{0} {1} in namespace {2}', verb, what, namespace);
 }

@@ -186,8 +186,8 @@ export function metadataItem(
 }
 
 /** A field manager is named after its program. Istio's is `pilot-discovery`. */
-const CONTROLLER = /controller|operator|manager|^(?:kube-apiserver|pilot-discovery|kyverno|rancher)$/;
-const DEPLOYER = /^(?:argocd|kustomize|helm)-/;
+const CONTROLLER = /controller|operator|manager|^(?:kube-apiserver|pilot-discovery|kyverno)$/;
+const DEPLOYER = /^(?:argocd|kustomize|helm|kapp|pulumi)-/;
 
 function hasOnlyControllers({ managedFields = [] }: NonNullable<RawObject['metadata']>): boolean {
   return (

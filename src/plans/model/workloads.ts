@@ -39,3 +39,16 @@ export function workloadOf(item: SimulatedObject): Workload {
     ? { kind: 'Deployment', namespace: item.namespace, name: name.slice(0, -suffix.length) }
     : { kind, namespace: item.namespace, name };
 }
+
+export function workloadKey({ kind, namespace, name }: Workload): string {
+  return `${namespace}/${name}/${kind}`;
+}
+
+/** Returns the workloads of objects, each only once. */
+export function workloadsOf(
+  { workloads = {} }: { readonly workloads?: Workloads },
+  objects: readonly ObjectRef[],
+): readonly Workload[] {
+  const all = objects.flatMap((object) => workloads[nameKey(object)] ?? []);
+  return [...new Map(all.map((workload) => [workloadKey(workload), workload])).values()];
+}

@@ -5,7 +5,7 @@ import { dryRun } from '../../kube/api/api.ts';
 import { isFromWebhook, isUnanswered } from '../../kube/api/failedReads.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import { permissionText } from '../dialog/planText.ts';
+import { permissionText } from '../model/changeText.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { combined, type Draft, isAllowed } from '../draft.worker.ts';
 import { groupOf, hasType, isSet, types } from '../model/item.ts';

@@ -19,6 +19,7 @@ import { controllerOf, isPod, nameKey, type PodItem, type SimulatedObject, types
 import type { Model } from '../model/model.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import { revisionOf } from '../model/sets.ts';
+import { type Workload, workloadKey, workloadOf } from '../model/workloads.ts';
 import type { Future } from '../simulation/future.ts';
 import type { Rollout } from '../simulation/rollout.ts';
 
@@ -52,8 +53,10 @@ function statefulSetsOf({ rollouts }: Future): readonly Rollout[] {
   return rollouts.filter(({ set }) => set.kind === 'StatefulSet');
 }
 
-/** Groups the deleted pods that may have data by their controller's name, or else by their own. */
-function podsWithState(future: Future): readonly (readonly [name: string, pods: readonly DeletedPod[]])[] {
+/** Groups the deleted pods that may have data by their workload. */
+function podsWithState(
+  future: Future,
+): readonly (readonly [workload: Workload, pods: readonly DeletedPod[]])[] {
   const ofSets = new Set(future.rollouts.flatMap(({ initialPods }) => initialPods));
   const others = future.model
     .deleted({ exceptTerminating: true })
@@ -61,8 +64,10 @@ function podsWithState(future: Future): readonly (readonly [name: string, pods: 
     .filter((pod) => !ofSets.has(pod) && pod.isScheduled && !pod.hasEnded)
     .map((pod) => ({ pod, spec: pod.spec, nextSpec: undefined }));
   return [
-    ...statefulSetsOf(future).map((rollout) => [rollout.set.name, leavingPods(rollout)] as const),
-    ...Map.groupBy(others, ({ pod }) => controllerOf(pod)?.name ?? pod.name),
+    ...statefulSetsOf(future).map((rollout) => [workloadOf(rollout.set), leavingPods(rollout)] as const),
+    ...[...Map.groupBy(others, ({ pod }) => workloadKey(workloadOf(pod))).values()].flatMap((pods) =>
+      pods[0] ? [[workloadOf(pods[0].pod), pods] as const] : [],
+    ),
   ];
 }
 
@@ -154,27 +159,28 @@ function dataIn(model: Model, storage: Storage, { pod, spec }: DeletedPod): read
 
 /** Finds pods that keep their data in `emptyDir` volumes, as many charts do if persistence is off. */
 export function* emptyDirs(future: Future): Iterable<Risk> {
-  for (const [name, pods] of podsWithState(future)) {
+  for (const [workload, pods] of podsWithState(future)) {
     const mounts = pods.flatMap((leaving) => dataIn(future.model, 'emptyDir', leaving));
     const volumes = new Set(mounts.map(({ volume }) => volume));
     const hasClaims = pods.some(({ pod }) => pod.claims.length > 0);
     const isDatabase = pods.some(({ pod, spec }) =>
       storageOfPod(future.model, pod, spec).some(({ data }) => data?.mount?.storage === 'emptyDir'),
     );
-    if (volumes.size > 0) yield { code: 'empty-dir', name, volumes: [...volumes], hasClaims, isDatabase };
+    if (volumes.size > 0)
+      yield { code: 'empty-dir', ...workload, volumes: [...volumes], hasClaims, isDatabase };
   }
 }
 
 /** Finds the data directories outside all volumes. */
 export function* containerFiles(future: Future): Iterable<Risk> {
   const { model } = future;
-  for (const [name, pods] of podsWithState(future)) {
+  for (const [workload, pods] of podsWithState(future)) {
     const found = pods
       // A container that crashes or can't start has no files left to lose.
       .filter(({ pod }) => !pod.unsettled || !isFailing(pod.unsettled, model.state.date))
       .flatMap((leaving) => findUnkeptDirectory(model, leaving) ?? []);
     const directory = found.find(({ basis }) => basis.type !== 'changedVariable') ?? found[0];
-    if (directory) yield { code: 'container-files', name, ...directory };
+    if (directory) yield { code: 'container-files', ...workload, ...directory };
   }
 }
 

@@ -128,7 +128,8 @@ describe('debug containers', { concurrency: 4 }, () => {
       'It shares the processes of main, and may end if main restarts.',
       'It mounts /data (read-only), /plugins. Volumes that use subPath or would hide its programs are mounted in full at /kubesets/config (read-only), /kubesets/logs (read-only), /kubesets/tools (read-only).',
       "It runs as user 1000, like main. It has the same capabilities as main: SYS_ADMIN. Unlike main, it isn't privileged.",
-      'Changes: pod agent (debug container tools:1 added)',
+      '~ Pod agent (change)',
+      `~ ${added.name}: image tools:1 added`,
     ]);
   });
 

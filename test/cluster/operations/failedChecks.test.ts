@@ -105,7 +105,7 @@ suite('a check that fails', { concurrency: 3 }, () => {
     await here.failProbe('db-0');
     fail(/^GET .*statefulsets\?/);
     const plan = await planWith(client, operations.deletePod);
-    assert.match(plan.findNews(confirmed).join(), /More data is at risk/);
+    assert.match(plan.findNews(confirmed).join(), /Couldn't check statefulsets/);
   });
 
   test('stops Retain Volumes First if it hides a volume that others may delete', async (t) => {

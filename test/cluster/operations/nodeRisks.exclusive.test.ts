@@ -164,7 +164,7 @@ test('Force Delete asks again if the node becomes ready while the dialog is open
     forceDeletePod(commandDeps(worker), row),
   );
   assert.match(first.text, /Node risky-1 is not ready/);
-  assert.match(second?.text ?? '', /^New: More data is at risk[^]*Node risky-1 is ready/m);
+  assert.match(second?.text ?? '', /^New: Node risky-1 is ready/m);
   // A normal deletion is already under way, so it isn't offered.
   const [third] = await answering([], () => forceDeletePod(commandDeps(worker), row));
   assert.match(third.text, /^Force delete pod lost-0 in .*Node risky-1 is ready/s);

@@ -7,6 +7,7 @@ import { summarizePlan } from '../../../../src/plans/dialog/planText.ts';
 import { describeRisks, type Risk } from '../../../../src/plans/dialog/riskTypes.ts';
 import { describeChanges } from '../../../../src/plans/model/changeText.ts';
 import { diff } from '../../../../src/plans/model/diff.ts';
+import { nameKey } from '../../../../src/plans/model/item.ts';
 import type { DescribedEffect, Plan } from '../../../../src/plans/plan.ts';
 import { assertReadableDialog } from '../../../support/dialogRules.ts';
 import { planWith, podObject, risk } from '../../operations/support.ts';
@@ -50,13 +51,14 @@ const upgrade = (name: string): Risk => ({
   upgradeTool: 'pg_upgrade',
   suggestsHold: false,
 });
-const withRisks = (...risks: readonly Risk[]): Plan => planWith({ risks: describeRisks(risks) });
+const workloads = { [nameKey(podObject('zk-1'))]: { ...set, name: 'zk' } };
+const withRisks = (...risks: readonly Risk[]): Plan => planWith({ risks: describeRisks(risks), workloads });
 const whole = (plan: Plan): readonly string[] => [dialogTitle('Go on?', plan), ...dialogText(plan)];
 
 test('has the worst outcome in the title, and a line for each further kind, in any order of the risks', () => {
   const risks: readonly Risk[] = [
     helm('shop'),
-    { code: 'empty-dir', name: 'gateway', volumes: ['storage'], hasClaims: false },
+    { code: 'empty-dir', kind: 'Deployment', name: 'gateway', volumes: ['storage'], hasClaims: false },
     noQuorum('redis'),
     {
       code: 'drain-blocked',
@@ -71,7 +73,7 @@ test('has the worst outcome in the title, and a line for each further kind, in a
   for (const plan of [withRisks(...risks), withRisks(...risks.toReversed())]) {
     assert.deepEqual(whole(plan), [
       'billing is down until a new pod is ready. Go on?',
-      'Blocked: zk-1 (by its budget)',
+      'Blocked: zk (by its budget)',
       'No quorum: redis (1 of 3 ready)',
       'Files lost: gateway (emptyDir storage)',
       'Helm release shop may undo this.',
@@ -83,6 +85,7 @@ test('has the worst outcome in the title, and a line for each further kind, in a
 test("a database's emptyDir is worse than an outage", () => {
   const lost: Risk = {
     code: 'empty-dir',
+    kind: 'StatefulSet',
     name: 'cache',
     volumes: ['data'],
     hasClaims: false,
@@ -103,7 +106,7 @@ test('names several workloads with the same outcome once', () => {
   ]);
   assert.deepEqual(whole(withRisks(down('a', true), down('b'))), [
     'b goes down. Go on?',
-    'Down: b, a (until a new pod is ready)',
+    'Down: a (until a new pod is ready), b',
   ]);
 });
 
@@ -239,7 +242,11 @@ test('fits hundreds of risks with hostile names, and keeps the cluster and the w
     assert.ok(text.split('\n').length <= 7 && text.length < 1_500, text);
   }
   assert.equal(fittingLines(many).at(-1), 'and 297 more');
-  assert.equal(summarizePlan(plan).length, plan.risks.length + 1, 'a language model gets all risks');
+  assert.equal(
+    summarizePlan(plan).length,
+    plan.risks.length + plan.effects.length,
+    'a language model gets all risks',
+  );
 });
 
 test('a lost quorum is worse than a blocked pod, or claims whose volumes are retained', () => {
@@ -357,4 +364,47 @@ test('shows old → new for what matters most, and counts the rest', () => {
     /^image db:1 → db:2; an init/,
   );
   assert.equal(textOf(env('old-secret', 'PASSWORD'), env('new-secret', 'PASSWORD')), 'variable PASSWORD');
+});
+
+test("doesn't take a StatefulSet for the Deployment that its name starts with, or for its twin", () => {
+  const twin = { ...set, namespace: 'blog', name: 'billing-db' };
+  const owners = {
+    a: { ...set, kind: 'Deployment', name: 'billing' },
+    b: { ...twin, namespace: 'shop' },
+    c: twin,
+  };
+  const risks = describeRisks(
+    ['shop', 'blog'].map((namespace) => ({ ...down('billing-db', true), namespace }) as Risk),
+  );
+  assert.equal(
+    dialogTitle('Go on?', planWith({ risks, workloads: owners })),
+    'blog/billing-db, shop/billing-db are down until new pods are ready. Go on?',
+  );
+});
+
+test('repeated warnings push out no other one, and the gravest advice on nodes comes first', () => {
+  const budgets = ['a', 'b', 'c', 'd'].map((budget): Risk => ({
+    code: 'budget',
+    budget,
+    needed: 2,
+    ready: 1,
+  }));
+  assert.match(
+    dialogText(withRisks(...budgets, { code: 'primary', objects: [podObject('db-0')] })).join(),
+    /primary/,
+  );
+  const nodes = ['n1', 'n2', 'n3', 'n4'].map((node, i): Risk => ({
+    code: i === 0 ? 'node-ready' : 'node-not-ready',
+    node,
+  }));
+  assert.match(dialogText(withRisks(...nodes))[0] ?? '', /^Node n2 is not ready.* Likewise: n3, n4\.$/);
+});
+
+test('the change of an image comes before those of other objects', () => {
+  const others = ['a', 'b', 'c'].map((name) => ({ ...change(name, `data.${name}`), kind: 'ConfigMap' }));
+  const effects = [...others, change('db', 'spec.template.spec.containers[db].image')];
+  assert.match(
+    dialogText(planWith({ effects })).join(),
+    /^Changes: StatefulSet db \(image 2 → 1\), .* and 1 more$/,
+  );
 });

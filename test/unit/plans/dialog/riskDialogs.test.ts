@@ -22,7 +22,9 @@ test('the dialog of each risk reads as in the snapshot', (t) => {
     assertReadableDialog(plan);
     const marks = [alarms(plan) && '[warning icon]', isDangerous(plan) && '[Enter: Show Plan]'];
     const lines = dialogText(plan).map((line) => `  ${line}`);
-    return [[`# ${code}`, ...marks].filter(Boolean).join(' '), dialogTitle('Go on?', plan), ...lines].join('\n');
+    return [[`# ${code}`, ...marks].filter(Boolean).join(' '), dialogTitle('Go on?', plan), ...lines].join(
+      '\n',
+    );
   });
   const text = `${blocks.join('\n\n')}\n`;
   if (process.env['KUBESETS_UPDATE']) writeFileSync(SNAPSHOT, text);

@@ -4,7 +4,7 @@ import type { Operation } from '../operations/operation.ts';
 import { makePlan } from '../operations/planners.worker.ts';
 import { isDangerous } from '../plans/dialog/outcomes.ts';
 import { findRefusal, hasRisk, mayLoseData } from '../plans/planFacts.ts';
-import { planText } from '../plans/dialog/planText.ts';
+import { planText } from '../plans/planText.ts';
 import { types } from '../plans/model/item.ts';
 import type { Plan } from '../plans/plan.ts';
 import { connect } from './connect.ts';

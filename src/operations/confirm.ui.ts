@@ -14,7 +14,7 @@ import { commonNamespace } from '../plans/planFacts.ts';
 import type { Known } from '../plans/dialog/effectsText.ts';
 import { gravestAction } from '../plans/dialog/extrasText.ts';
 import { deletesData, findRefusal } from '../plans/planFacts.ts';
-import { planText } from '../plans/dialog/planText.ts';
+import { planText } from '../plans/planText.ts';
 import { sentences } from '../plans/dialog/riskType.ts';
 import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
 import { objectLabel } from '../plans/model/changeText.ts';

@@ -4,7 +4,7 @@ import { UserError } from '../../base/errors.ts';
 import { namedOperation } from '../../operations/namedOperation.ts';
 import { makePlan } from '../../operations/planners.worker.ts';
 import { isDangerous } from '../../plans/dialog/outcomes.ts';
-import { summarizePlan } from '../../plans/dialog/planText.ts';
+import { summarizePlan } from '../../plans/planText.ts';
 import { findRefusal, mayLoseData } from '../../plans/planFacts.ts';
 import { setResources } from '../../state/objects/refs.ts';
 import { selectedNamespaces } from '../../state/protocol.ts';

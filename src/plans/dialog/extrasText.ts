@@ -29,7 +29,7 @@ const texts: Record<ExtraType, (names: string, isOne: boolean, podsReturn: boole
     podsReturn
       ? l10n.t('re-creates {0}, which would block the change (not ready)', names)
       : l10n.t('deletes {0}, which would block the change (not ready)', names),
-  restartPods: (names) => l10n.t('deletes {0} itself (strategy OnDelete)', names),
+  restartPods: (names) => l10n.t('deletes {0}, because of OnDelete', names),
   deleteClaims: (names, isOne) =>
     isOne
       ? l10n.t('replaces the empty, unbound claim {0}', names)

@@ -140,7 +140,7 @@ function drainOutcomes(plan: Plan, drain: Drain): readonly Outcome[] {
     return { kind, names: pods.map(({ name }) => name), workloads, message };
   };
   const waiting = (kind: 'waitsForNode' | 'waitsForRoom', pods: readonly ObjectRef[]): Outcome[] =>
-    pods.map((pod) => ({ ...about(kind, [pod], traitsOf(kind).title?.(pod.name, true) ?? ''), reason: '' }));
+    pods.map((pod) => ({ ...about(kind, [pod], pod.name), reason: '' }));
   const { pinned, starting, doubt, otherCordons } = drain;
   const mayFinish = !hasRisk(plan, 'drain-blocked');
   return [

@@ -135,7 +135,7 @@ test('Delete Pod and Failover Drill warn about a lost quorum, but not for Redis 
     }),
   ]);
   const [drill] = await answering(['Each pod in turn'], () => failoverDrill(deps, setRow(pair)));
-  assert.match(drill.text, /pair will lose its quorum\.\n1 of 2/);
+  assert.match(drill.text, /pair will lose its quorum\..*\nReady pods: 1 of 2/);
   for (const set of [trio, redis]) {
     assert.deepEqual(codesOf(await planOf(worker, { type: 'drill', set })), []);
     const pods = [{ namespace, name: `${set.name}-0` }];
@@ -152,7 +152,7 @@ test('Failover Drill says that it updates the pod of an OnDelete set', async () 
   const set = await here.create('pending', { replicas: 2, spec: { ...noClaims, ...onDelete } });
   await here.change('pending', withImage('db:2'));
   const [{ text }] = await answering(['pending-1', 'Run Drill'], () => failoverDrill(deps, setRow(set)));
-  assert.match(text, /unfinished, so re-creating pending-1 also applies its changes: .*db:1 → db:2/);
+  assert.match(text, /An unfinished rollout also changes pending-1: .*db:1 → db:2/);
   await here.runs('pending', ['db:1', 'db:2']);
 });
 
@@ -166,7 +166,7 @@ test('a held rollout still holds after Grow Volumes', async () => {
   const old = await uidsOf('held');
   await using _resizer = fakeResizer(cluster, namespace);
   const [{ text }] = await answering(['2Mi', 'Grow and Re-create'], () => growVolumes(deps, setRow(set)));
-  assert.match(text, /StatefulSet held .* is re-created/);
+  assert.match(text, /Also re-creates StatefulSet held/);
   assert.match(fake.texts('information').join(), /^Grew the volumes of held to 2Mi\./);
   const grown = await here.ready('held');
   assert.notEqual(grown.uid, set.uid);

@@ -47,9 +47,9 @@ export function shownPlan(): string {
 
 /** Returns the kubectl commands of that plan, as a user would copy them. */
 export function shownCommands(): string {
-  const section = planText.split('\n\n').find((one) => one.startsWith('kubectl\n'));
+  const section = planText.split('\n\n').find((one) => one.startsWith('# kubectl\n'));
   if (section === undefined) throw new Error(`The plan has no commands:\n${planText}`);
-  return section.slice('kubectl\n'.length);
+  return section.slice('# kubectl\n'.length);
 }
 
 /** Returns dependencies for commands, including the real worker. `before` is awaited before each request. */

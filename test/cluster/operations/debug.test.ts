@@ -6,7 +6,7 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import { debugRequests } from '../../../src/operations/debug/protocol.ts';
 import type { OperationOf } from '../../../src/operations/operation.ts';
 import { findRefusal } from '../../../src/plans/planFacts.ts';
-import { summarizePlan } from '../../../src/plans/dialog/planText.ts';
+import { summarizePlan } from '../../../src/plans/planText.ts';
 import type { PodRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { TestWorker } from '../../support/worker.ts';

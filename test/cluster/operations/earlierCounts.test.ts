@@ -76,7 +76,7 @@ test('sets come back with their noted counts, and a guess has its own name', asy
 
   const [guessed] = await answering(['Guessed Counts', 'Scale'], scaleAll);
   t.diagnostic(guessed.text);
-  assert.doesNotMatch(guessed.text, /earlier|before/i);
+  assert.doesNotMatch(guessed.text, /earlier count|before/i);
   assert.deepEqual(await counts(), [5, 1, 1]);
 });
 

@@ -52,7 +52,7 @@ test("Preview Drain warns about a set's only pod, and about its budget", async (
   // The budget would block kubectl's dry run in the next test.
   t.after(() => cluster.delete('pdb', 'single', namespace));
   const [{ text }] = await answering([], () => previewDrain(commandDeps(worker), node));
-  assert.match(text, /^Drain preview for node risky-1 in .*\. The drain can't finish\.\n/);
+  assert.match(text, /^The drain can't finish\. Drain preview for node risky-1 in /);
   assert.match(text, /If the change goes on: .*single will have no ready pod/);
   assert.match(text, /PodDisruptionBudget single doesn't allow the eviction of single-0/);
 });
@@ -167,7 +167,7 @@ test('Force Delete asks again if the node becomes ready while the dialog is open
   assert.match(second?.text ?? '', /^New: Node risky-1 is ready/m);
   // A normal deletion is already under way, so it isn't offered.
   const [third] = await answering([], () => forceDeletePod(commandDeps(worker), row));
-  assert.match(third.text, /^Force delete pod lost-0 in .*Node risky-1 is ready/s);
+  assert.match(third.text, /\. Force delete pod lost-0 in .*Node risky-1 is ready/s);
   assert.equal((await here.get<Pod>('pod', 'lost-0'))?.metadata.uid, uid);
 });
 
@@ -175,7 +175,7 @@ test('Force Delete offers a normal deletion for a running pod on a ready node', 
   await here.create('running', onNode);
   const row = await here.podRow('running-0');
   const [{ text }] = await answering(['Delete Normally'], () => forceDeletePod(commandDeps(worker), row));
-  assert.match(text, /^Delete pod running-0 in /);
+  assert.match(text, /\. Delete pod running-0 in /);
 });
 
 test('Force Delete removes the pod of a lost node after a warning', async (t) => {

@@ -12,7 +12,7 @@ import { shellRequests } from '../../../src/features/shell/protocol.ts';
 import type { Json } from '../../../src/kube/api/types.ts';
 import type { OperationOf } from '../../../src/operations/operation.ts';
 import { deletesData, findRefusal } from '../../../src/plans/planFacts.ts';
-import { summarizePlan } from '../../../src/plans/dialog/planText.ts';
+import { summarizePlan } from '../../../src/plans/planText.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { fake } from '../../support/fakeVscode.ts';
@@ -184,7 +184,7 @@ function withDialogs(): void {
     assert.deepEqual(effectsOn('PersistentVolume', plan), [`update ${volumeFor('data-zone-1')}`]);
     const isUnchanged = async () => assert.deepEqual(await planOf(worker, replacing(set)), plan);
     const [{ text, buttons }] = await answering([isUnchanged, 'Replace'], command(set));
-    assert.match(text, /data-zone-1 starts empty\. zone-1 must get its data back from its peers/);
+    assert.match(text, /data-zone-1 starts empty\.[^]*zone-1 must get its data back from its peers/);
     assert.deepEqual(buttons, ['Show Plan', 'Replace']);
     await assertReplaced(set, before, ['zone-1'], ['data-zone-1']);
   });
@@ -207,7 +207,7 @@ function withDialogs(): void {
     const [first] = await answering(['Replace Only data-many-1'], command(set));
     const [second] = await answering(['Include These Volumes', 'Replace'], command(set));
     assert.match(first.text, /many-1 still can't start .* more volumes there: wal-many-1\./);
-    assert.match(second.text, /keeps volume claim logs-many-1/);
+    assert.match(second.text, /Keeps volume claim logs-many-1/);
     await assertReplaced(set, before, ['many-1'], lost);
   });
 

@@ -7,7 +7,7 @@ import { makePlan } from '../../../../src/operations/planners.worker.ts';
 import { dialogText, dialogTitle } from '../../../../src/plans/dialog/dialogText.ts';
 import { isDangerous } from '../../../../src/plans/dialog/outcomes.ts';
 import { findRefusal } from '../../../../src/plans/planFacts.ts';
-import { planText } from '../../../../src/plans/dialog/planText.ts';
+import { planText } from '../../../../src/plans/planText.ts';
 import type { Plan } from '../../../../src/plans/plan.ts';
 import type { RestoreStep } from '../../../../src/plans/steps/helpers/copySteps.ts';
 import { addClaim, apiError, type FakeApi, ownedBy, podUsing, terminating } from '../../plans/fakeApi.ts';

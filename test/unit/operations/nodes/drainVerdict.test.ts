@@ -172,7 +172,7 @@ test('a Deployment that loses all its pods is named, and an alarm if they get no
   assert.match(textOf(moving), /^web is down until a new pod is ready\./);
   assert.equal(isDangerous(moving), false);
   const stranded = await deployment({}, 1).plan(drain);
-  assert.match(textOf(stranded), /No pod of web will be ready\..* web-1, web-2 will wait for the node/);
+  assert.match(textOf(stranded), /^web goes down\..* Waiting for the node: web-1, web-2 /);
   assert.equal(stranded.risks.filter(({ code }) => code === 'obstacle').length, 2);
 });
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { fittingLines } from '../../../../src/base/shortened.ts';
 import { alarms, describePlace, dialogText, dialogTitle } from '../../../../src/plans/dialog/dialogText.ts';
 import { isDangerous } from '../../../../src/plans/dialog/outcomes.ts';
-import { summarizePlan } from '../../../../src/plans/dialog/planText.ts';
+import { summarizePlan } from '../../../../src/plans/planText.ts';
 import { describeRisks, type Risk } from '../../../../src/plans/dialog/riskTypes.ts';
 import { describeChanges } from '../../../../src/plans/model/changeText.ts';
 import { diff } from '../../../../src/plans/model/diff.ts';

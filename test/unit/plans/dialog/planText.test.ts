@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { namesText, shortChangeText } from '../../../../src/plans/model/changeText.ts';
 import { dialogText } from '../../../../src/plans/dialog/dialogText.ts';
-import { planText } from '../../../../src/plans/dialog/planText.ts';
-import { summarizePlan } from '../../../../src/plans/dialog/planText.ts';
+import { planText } from '../../../../src/plans/planText.ts';
 import { item, patch, predicted, remove, statefulSet, templateWith } from '../support.ts';
 
 test('lists consecutive ordinals as ranges, and counts the names that it omits', () => {
@@ -47,7 +46,7 @@ test('never hides Retain → Delete behind other fields', () => {
     persistentVolumeClaimRetentionPolicy: { whenDeleted: policy, whenScaled: policy },
   });
   const plan = predicted(statefulSet({ spec: spec(1, 'Retain') }), patch(spec(2, 'Delete')));
-  const text = summarizePlan(plan).join('\n');
+  const text = dialogText(plan).join('\n');
   assert.match(text, /whenDeleted: Delete.*\n.*whenScaled: Delete/);
   assert.match(text, /whenDeleted Retain → Delete; whenScaled Retain → Delete; image app:1 → app:2/);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deletesData } from '../../../../src/plans/planFacts.ts';
-import { summarizePlan } from '../../../../src/plans/dialog/planText.ts';
+import { summarizePlan } from '../../../../src/plans/planText.ts';
 import { node } from '../../state/support.ts';
 import {
   codesOf,

@@ -1,18 +1,18 @@
 // The complete plan: a total, a block for each workload with the worst first, and then how it is done.
 // media/plan.tmLanguage.json colors the lines by their first symbol.
 import * as l10n from '@vscode/l10n';
-import { memo } from '../../base/memo.ts';
-import { visible } from '../../base/visible.ts';
-import { changeText, type FieldChange, objectLabel, permissionText } from '../model/changeText.ts';
-import type { ObjectRef } from '../model/refs.ts';
-import { type Workload, workloadKey, workloadsOf } from '../model/workloads.ts';
-import type { DescribedEffect, Plan } from '../plan.ts';
-import { isRestartMark, readyText } from './effectsText.ts';
-import { extrasText } from './extrasText.ts';
-import { newSetLines } from './metDataText.ts';
-import { compareKinds, labeled, type OutcomeKind } from './outcomeKinds.ts';
-import { findOutcomes, type Outcome } from './outcomes.ts';
-import { podsReturn } from '../planFacts.ts';
+import { memo } from '../base/memo.ts';
+import { visible } from '../base/visible.ts';
+import { changeText, type FieldChange, objectLabel, permissionText } from './model/changeText.ts';
+import type { ObjectRef } from './model/refs.ts';
+import { type Workload, workloadKey, workloadsOf } from './model/workloads.ts';
+import type { DescribedEffect, Plan } from './plan.ts';
+import { isRestartMark, readyText } from './dialog/effectsText.ts';
+import { extrasText } from './dialog/extrasText.ts';
+import { newSetLines } from './dialog/metDataText.ts';
+import { compareKinds, labeled, type OutcomeKind } from './dialog/outcomeKinds.ts';
+import { findOutcomes, type Outcome } from './dialog/outcomes.ts';
+import { podsReturn } from './planFacts.ts';
 
 type Section = readonly [title: string, lines: readonly string[]];
 
@@ -70,6 +70,7 @@ function workloadSections(plan: Plan, all: readonly Outcome[]): readonly Section
     compareKinds(kind, 'warning') <= 0 ? 'serious' : 'calm',
   );
   for (const outcome of outcomes.serious ?? []) add(outcome.workloads, `! ${outcomeText(outcome)}`);
+  const hasSeriousOther = blocks.has('');
 
   // A pod's changes are those of its template, so each is listed once for a workload.
   const listed = new Set<string>();
@@ -92,7 +93,8 @@ function workloadSections(plan: Plan, all: readonly Outcome[]): readonly Section
   if (newSets.length > 0) add([], ...newSets);
   for (const outcome of outcomes.calm ?? [])
     add(outcome.workloads, `${KIND_SYMBOLS[outcome.kind] ?? ''}${outcomeText(outcome)}`);
-  return [...blocks.values()].map(({ title, lines }) => [title, lines]);
+  const isLast = (key: string): number => Number(key === '' && !hasSeriousOther);
+  return [...blocks].sort(([a], [b]) => isLast(a) - isLast(b)).map(([, { title, lines }]) => [title, lines]);
 }
 
 /** The message of `data-loss` has its own first words. */

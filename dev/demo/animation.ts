@@ -188,16 +188,6 @@ async function animate(window: JourneyWindow): Promise<void> {
 async function takePictures(window: JourneyWindow): Promise<void> {
   const { page } = window;
   await window.palette('View: Hide Panel');
-  await page.setViewportSize({ width: 1160, height: 680 });
-  await window.palette('Delete Manifest Objects');
-  const dialog = page.locator('.monaco-dialog-box');
-  await window.choose('Delete with Data');
-  await dialog.waitFor();
-  await page.mouse.move(0, 0);
-  await page.waitForTimeout(500);
-  await dialog.screenshot({ path: join(images, 'delete.png') });
-  await page.keyboard.press('Escape');
-
   await writeFile(join(window.folder, 'web.yaml'), misspelled);
   // Widen the window. Otherwise, VS Code shifts the hover to the left.
   await page.setViewportSize({ width: 1400, height: 620 });

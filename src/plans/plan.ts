@@ -46,7 +46,12 @@ export interface Drain {
    * The other cordoned nodes that would take pods which wait now. Those that the pods have left come first,
    * then those that help the most pods.
    */
-  readonly otherCordons: readonly { readonly node: string; readonly pods: readonly ObjectRef[] }[];
+  readonly otherCordons: readonly {
+    readonly node: string;
+    readonly pods: readonly ObjectRef[];
+    /** True if local volumes tie all these pods to that node. */
+    readonly arePinned: boolean;
+  }[];
   /** The pods that another node would take if it had room. */
   readonly crowdedOut: readonly ObjectRef[];
   /** The pods elsewhere that are still starting, and that an eviction waits for. */

@@ -66,10 +66,13 @@ function workloadSections(plan: Plan, all: readonly Outcome[]): readonly Section
     memo(blocks, own ? workloadKey(own) : '', () => ({ title, lines: [] })).lines.push(...lines);
   };
   const of = (object: ObjectRef): readonly Workload[] => workloadsOf(plan, [object]);
+  const [only, ...others] = workloadsOf(plan, plan.effects);
+  const placeOf = ({ workloads }: Outcome): readonly Workload[] =>
+    workloads.length === 0 && only && others.length === 0 ? [only] : workloads;
   const outcomes = Object.groupBy(all, ({ kind }) =>
     compareKinds(kind, 'warning') <= 0 ? 'serious' : 'calm',
   );
-  for (const outcome of outcomes.serious ?? []) add(outcome.workloads, `! ${outcomeText(outcome)}`);
+  for (const outcome of outcomes.serious ?? []) add(placeOf(outcome), `! ${outcomeText(outcome)}`);
   const hasSeriousOther = blocks.has('');
 
   // A pod's changes are those of its template, so each is listed once for a workload.
@@ -92,7 +95,7 @@ function workloadSections(plan: Plan, all: readonly Outcome[]): readonly Section
   const newSets = newSetLines(plan.newSets ?? []);
   if (newSets.length > 0) add([], ...newSets);
   for (const outcome of outcomes.calm ?? [])
-    add(outcome.workloads, `${KIND_SYMBOLS[outcome.kind] ?? ''}${outcomeText(outcome)}`);
+    add(placeOf(outcome), `${KIND_SYMBOLS[outcome.kind] ?? ''}${outcomeText(outcome)}`);
   const isLast = (key: string): number => Number(key === '' && !hasSeriousOther);
   return [...blocks].sort(([a], [b]) => isLast(a) - isLast(b)).map(([, { title, lines }]) => [title, lines]);
 }
@@ -113,7 +116,7 @@ function labelOf(object: ObjectRef, isInWorkload: boolean): string {
 }
 
 function effectText(effect: DescribedEffect, isInWorkload: boolean): string {
-  const { action, losesData, isDelayed, revision, node } = effect;
+  const { action, losesData, isDelayed, revision, node, obstacle } = effect;
   const verbs = {
     create: l10n.t('create'),
     update: l10n.t('change'),
@@ -127,6 +130,7 @@ function effectText(effect: DescribedEffect, isInWorkload: boolean): string {
     revision !== undefined &&
       (revision === 'new' ? l10n.t('new revision') : l10n.t('revision {0}', revision)),
     isDelayed && l10n.t('delayed'),
+    obstacle && l10n.t('waits: {0}', obstacle.summary),
   ].filter(Boolean);
   return `${ACTION_SYMBOLS[action]} ${labelOf(effect, isInWorkload)} (${notes.join(', ')})`;
 }

@@ -50,7 +50,9 @@ journey(
     await page.locator('.dialog-message-detail', { hasText: /will be deleted/ }).waitFor();
     await window.milestone('lose-data');
     await page.keyboard.press('Enter');
-    await untilPasses(async () => assert.match(await window.editorText(), /data-db-0 \(loses data\)/));
+    await untilPasses(async () =>
+      assert.match(await window.editorText(), /data-db-0 \(delete, loses data\)/),
+    );
     await window.milestone('plan');
 
     // Closing the plan returns to the dialog.

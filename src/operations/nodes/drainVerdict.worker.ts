@@ -79,7 +79,7 @@ export function summarizeDrain(
 }
 
 /** Replace Volume exists only for the pods of StatefulSets. */
-function isPinned(model: Model, { namespace, name }: ObjectRef): boolean {
+export function isPinned(model: Model, { namespace, name }: ObjectRef): boolean {
   const pod = model.named(types.Pod, namespace, name) as PodItem | undefined;
   if (!pod || controllerOf(pod)?.kind !== 'StatefulSet') return false;
   return hasLocalVolume(model.claimsOf(pod).map((claim) => ({ terms: model.volumeTermsOf(claim) })));

@@ -6,6 +6,7 @@ import { isNodeReady } from '../../state/members/podState.ts';
 import { lastDrainedFirst } from '../../state/needs/usableNodes.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { findNodeObstacle, successorIn } from './drainSteps.worker.ts';
+import { isPinned } from './drainVerdict.worker.ts';
 
 export function cordonedNodes({ nodes }: ClusterState): readonly Node[] {
   return [...nodes.values()].flatMap((node) => (node?.unschedulable ? node : []));
@@ -39,6 +40,10 @@ export function findEarlierDrains(
       .map(({ pod }) => pod),
     otherCordons: [...Map.groupBy(others, (wait) => wait.node.meta.name)]
       .sort(([, a], [, b]) => left(b).length - left(a).length || b.length - a.length)
-      .map(([name, own]) => ({ node: name, pods: own.map(({ pod }) => refOf(pod)) })),
+      .map(([name, own]) => ({
+        node: name,
+        pods: own.map(({ pod }) => refOf(pod)),
+        arePinned: own.every(({ pod }) => isPinned(start, pod)),
+      })),
   };
 }

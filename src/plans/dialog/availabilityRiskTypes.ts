@@ -86,7 +86,7 @@ export const availabilityRiskTypes = {
       reason:
         quorum.peers.length > 0
           ? sharedQuorumText(quorum)
-          : l10n.t('Ready pods: {0} of {1}.', quorum.ready, quorum.members),
+          : l10n.t('Only {0} of {1} will be ready.', quorum.ready, quorum.members),
     }),
   }),
   'half-ready': defineRisk<Quorum>({

@@ -27,8 +27,8 @@ const texts: Record<ExtraType, (names: string, isOne: boolean, podsReturn: boole
     ),
   replacePods: (names, _isOne, podsReturn) =>
     podsReturn
-      ? l10n.t('re-creates {0}, which would block the change (not ready)', names)
-      : l10n.t('deletes {0}, which would block the change (not ready)', names),
+      ? l10n.t('re-creates the unready {0}, or the change would be blocked', names)
+      : l10n.t('deletes the unready {0}, or the change would be blocked', names),
   restartPods: (names) => l10n.t('deletes {0}, because of OnDelete', names),
   deleteClaims: (names, isOne) =>
     isOne

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { type Manager, managerText } from '../../state/objects/managers.ts';
 import { namesText, objectsText } from '../model/changeText.ts';
 import type { ObjectRef } from '../model/refs.ts';
-import { defineRisk, type Names, sentences, type Wording } from './riskType.ts';
+import { defineRisk, type Names, type Objects, sentences, type Wording } from './riskType.ts';
 
 /** The state of a resource whose operator may not react. `mark` is a field, label or annotation. */
 export type OperatorState =
@@ -57,7 +57,7 @@ export const managerRiskTypes = {
     outcome: (risk) =>
       risk.isDangerous ? { kind: 'warning', reason: unknownEffectText(risk) } : { kind: 'unchecked' },
   }),
-  managed: defineRisk<Managed & { state?: OperatorState }>({
+  managed: defineRisk<Managed & Partial<Objects> & { state?: OperatorState }>({
     meaning: 'A [manager](plans.md#managers) may undo the change, or fail because of it',
     level: ({ manager, action }) =>
       action === 'replacePods' && manager.type !== 'operator' ? 'detail' : 'other',

@@ -151,7 +151,7 @@ function drainOutcomes(plan: Plan, drain: Drain): readonly Outcome[] {
     starting.length > 0 &&
       mayFinish &&
       about('note', [], l10n.t('The drain waits for the start of {0}.', objectsText(starting, 3))),
-    ...otherCordons.slice(0, 1).map(({ node, pods }) => about('wayOut', [], uncordonText(node, pods))),
+    ...otherCordons.slice(0, 1).map((cordon) => about('wayOut', [], uncordonText(cordon))),
     pinned.length > 0 &&
       otherCordons.length === 0 &&
       about(
@@ -173,10 +173,13 @@ function fewerReady({ risks }: Plan, { set, fewest, replicas, unready }: Drain['
   return [{ kind: 'fewerReady', names: [set.name], workloads: [set], headline, aside, reason, message }];
 }
 
-function uncordonText(node: string, pods: readonly ObjectRef[]): string {
-  return pods.length === 1
-    ? l10n.t('First uncordon {0}: {1} waits for it.', node, objectsText(pods))
-    : l10n.t('First uncordon {0}: {1} pods wait for it.', node, pods.length);
+function uncordonText({ node, pods, arePinned }: Drain['otherCordons'][number]): string {
+  return sentences(
+    pods.length === 1
+      ? l10n.t('First uncordon {0}: {1} waits for it.', node, objectsText(pods))
+      : l10n.t('First uncordon {0}: {1} pods wait for it.', node, pods.length),
+    arePinned && l10n.t("If that node won't return, use Replace Volume."),
+  );
 }
 
 function doubtText({ type, names }: Doubt): string {

@@ -85,7 +85,7 @@ export function* managerRisks(forecast: Forecast): Iterable<Risk> {
       const advice = action === 'delete' ? deletionAdvice(manager, before) : changeAdvice(manager, growth);
       const message = sentences(l10n.t('Managed by {0}.', managerText(manager)), advice);
       yield { code: 'managed', level: 'refusal', message, objects: [item] };
-    } else yield { code: 'managed', manager, action, state };
+    } else yield { code: 'managed', manager, action, state, objects: [item] };
   }
 }
 
@@ -95,7 +95,7 @@ export function* managedPods({ rollouts, steps }: Forecast): Iterable<Risk> {
     const manager = detectManager(set.kind, set.raw.metadata);
     const isChanged = steps.some((step) => nameKey(step.object) === nameKey(set) && !isRestart(step));
     if (manager && !isChanged && !set.isTerminating)
-      yield { code: 'managed', manager, action: 'replacePods' };
+      yield { code: 'managed', manager, action: 'replacePods', objects: [set] };
   }
 }
 

@@ -144,14 +144,17 @@ describe('the second pod of a node', { skip }, () => {
       return restartCount > 0 && !state?.running;
     });
     const [ofOld] = await answering([], () => deletePod(deps, { row: old }));
-    assert.ok(ofOld.text.startsWith(`Delete pod ${old.pod.ref.name} in `), ofOld.text);
-    assert.match(ofOld.text, /[?\n] ?collector on real-1 probably won't come back/);
+    assert.ok(ofOld.text.includes(`Delete pod ${old.pod.ref.name} in `), ofOld.text);
+    assert.match(
+      ofOld.text,
+      /^collector on real-1 probably won't come back|Won't return: collector on real-1/,
+    );
 
     const untilLogged = await follow('pod', { pods: [{ pod: crashing.pod.ref, containers: [] }] });
     await untilLogged('unknown exporter');
     const [ofNew] = await answering(['Delete'], () => deletePod(deps, { row: crashing }));
-    assert.ok(ofNew.text.startsWith(`Delete pod ${crashing.pod.ref.name} in `), ofNew.text);
-    assert.match(ofNew.text, /\? The new pod of collector on real-1 probably won't come back/);
+    assert.ok(ofNew.text.includes(`Delete pod ${crashing.pod.ref.name} in `), ofNew.text);
+    assert.match(ofNew.text, /^The new pod of collector on real-1 probably won't come back/);
     // The log of the crashing pod goes on with its successor, and not with the healthy pod.
     assert.ok(!(await untilLogged('was re-created')).includes(old.pod.ref.name));
     await untilPasses(async () => {
@@ -161,7 +164,7 @@ describe('the second pod of a node', { skip }, () => {
 
     const row = await setRow();
     const [ofRollBack] = await answering(['Revision 1', 'Roll Back'], () => rollBack(deps, { row }));
-    assert.match(ofRollBack.text, /deletes the new pod on node real-1/);
+    assert.match(ofRollBack.text, /Deletes the new pod on node real-1/);
     await untilPasses(async () => {
       const rows = (await podRows()).map((one) => [one.pod.ref.uid, present(one).description]);
       assert.deepEqual(rows, [[old.pod.ref.uid, 'Ready']]);

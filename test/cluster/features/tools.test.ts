@@ -74,7 +74,7 @@ test('tools for language models give short answers, change nothing and read no S
 
   const db = { kind: 'StatefulSet', name: 'db' };
   for (const [input, pattern] of [
-    [{ ...db, operation: 'restart' }, /re-creates pods? db-0, db-1/],
+    [{ ...db, operation: 'restart' }, /Pod db-1 \(re-create[^]*Pod db-0 \(re-create/],
     [{ ...db, operation: 'scale', replicas: 0 }, /"losesData":true.*data-db-1/s],
     [{ ...db, operation: 'delete' }, /deletes .*db-0.*Couldn't check all secrets/s],
     [{ kind: 'PersistentVolumeClaim', name: 'data-db-0', operation: 'delete' }, /"refused":true/],
@@ -132,6 +132,6 @@ test('tools use the credential of a plugin only after the user has run it', asyn
   assert.equal(await exec.runs(), 0);
   await worker.client.request(stateRequests.refresh);
   await eventually('the user is signed in', () => worker.state?.watch.type === 'live');
-  assert.match(await preview(), /re-creates pods? db-0/);
+  assert.match(await preview(), /Pod db-0 \(re-create/);
   assert.equal(await exec.runs(), 1);
 });

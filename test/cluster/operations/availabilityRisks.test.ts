@@ -135,7 +135,7 @@ test('Delete Pod and Failover Drill warn about a lost quorum, but not for Redis 
     }),
   ]);
   const [drill] = await answering(['Each pod in turn'], () => failoverDrill(deps, setRow(pair)));
-  assert.match(drill.text, /pair will lose its quorum\..*\nReady pods: 1 of 2/);
+  assert.match(drill.text, /pair will lose its quorum\..*\nOnly 1 of 2 will be ready/);
   for (const set of [trio, redis]) {
     assert.deepEqual(codesOf(await planOf(worker, { type: 'drill', set })), []);
     const pods = [{ namespace, name: `${set.name}-0` }];
@@ -144,7 +144,7 @@ test('Delete Pod and Failover Drill warn about a lost quorum, but not for Redis 
   await here.failProbe('trio-2');
   const row = await here.podRow('trio-0');
   const [deletion] = await answering([], () => deletePod(deps, row));
-  assert.match(deletion.text, /trio will lose its quorum\.\n1 of 3/);
+  assert.match(deletion.text, /trio will lose its quorum\..*\nOnly 1 of 3/);
   assertDangerous(deletion, /^trio will lose its quorum\.$/);
 });
 
@@ -190,7 +190,7 @@ test('Roll Back names only the pod that it re-creates', async () => {
   });
   await crash(cluster, namespace, 'stuck-4');
   const [{ text }] = await answering(['Revision 1', 'Roll Back'], () => rollBack(deps, setRow(set)));
-  assert.match(text, /^Also re-creates stuck-4, .*\nChanges: [^,]*$/m);
+  assert.match(text, /^Also re-creates the unready stuck-4, .*\nChanges: [^,]*$/m);
   await here.runs('stuck', Array<string>(5).fill('db:1'));
   assert.deepEqual((await uidsOf('stuck')).slice(0, 4), old.slice(0, 4));
 });

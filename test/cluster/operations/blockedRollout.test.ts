@@ -106,7 +106,7 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
       'replacePod Pod db-1',
     ]);
     const [{ text, buttons }] = await answering([], () => restart(commandDeps(worker), set, [set]));
-    assert.match(text, /^Restart .*\n.*Kube Sets deletes db-0, db-1 itself[^]*use Delete Pod/);
+    assert.match(text, /^Restart .*\n.*Also deletes db-0, db-1, because of OnDelete[^]*use Delete Pod/);
     assert.deepEqual(buttons, ['Show Plan', 'Restart']);
   });
 
@@ -183,7 +183,7 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
     assert.deepEqual(unblocking.extras, [{ type: 'addPartition', names: ['db'] }]);
     assert.match(
       dialogText(unblocking)[0] ?? '',
-      /^db gets rollingUpdate\.partition: 0.*change the strategy/,
+      /^Also gives db rollingUpdate\.partition: 0.*change the strategy/,
     );
     await eventually('db-0 is updated', async () => {
       const pod = await scenario.get<Pod>('pod', 'db-0');

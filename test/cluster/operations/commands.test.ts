@@ -41,7 +41,7 @@ after(async () => {
 test('Scale names the pods that it creates or deletes, and the claims that it keeps', async () => {
   const row = setRow(await here.create('scaled'));
   const [up] = await answering(['3', 'Scale'], () => scaleSet(deps, row));
-  assert.match(up.text, /creates pods scaled-1, scaled-2/);
+  assert.match(up.text, /Creates pods scaled-1, scaled-2/);
   await here.runs('scaled', ['db:1', 'db:1', 'db:1']);
   const [down] = await answering(['1', 'Scale'], () => scaleSet(deps, row));
   assert.match(down.text, /^Scale scaled to 1 in \S+\/\S+\?\n/);
@@ -88,10 +88,10 @@ test('no command offers a deletion that is already under way', async () => {
     await assert.rejects(deletePod(deps, row), { message: /stuck-0 is already being deleted\.$/ });
     await assert.rejects(deleteManifest(deps, file(settings)), { message: /stuck is already being deleted/ });
     const [other] = await answering([], () => deletePod(deps, row, both));
-    assert.match(other.text, /^Delete pod stuck-1 /);
+    assert.match(other.text, /Delete pod stuck-1 /);
     // The dialog comes first, without the choice to delete normally.
     const [{ text }] = await answering([], () => forceDeletePod(deps, row));
-    assert.match(text, /^Force delete pod stuck-0 /);
+    assert.match(text, /\. Force delete pod stuck-0 /);
   } finally {
     await cluster.patch('pod', 'stuck-0', namespace, { metadata: { finalizers: null } });
     await cluster.patch('configmap', 'stuck', namespace, { metadata: { finalizers: null } });
@@ -137,7 +137,7 @@ test('deletes one StatefulSet of a file, then the rest without its data, and the
 
   const deleteAll = () => deleteManifest(deps, file(...objects));
   const [keeping] = await answering(['Delete, Keep Claims', 'Delete, Keep Claims'], deleteAll);
-  assert.match(keeping.text, /keeps 2 volume claims\.$/m);
+  assert.match(keeping.text, /Keeps 2 volume claims\.$/m);
   await Promise.all([here.gone('sts', 'db'), here.gone('service', 'db'), here.gone('pod', 'db-0')]);
 
   const [losing] = await answering(['Delete with Data'], deleteAll);
@@ -159,7 +159,7 @@ test('Delete shows kubectl commands for a set, and deletes one of its retained c
     ),
   );
   const [{ text }] = await answering(['Delete with Data'], () => deleteRows(deps, { row: retained }));
-  assert.match(text, /^Delete .*data-cache-1/);
+  assert.match(text, /Delete .*data-cache-1/);
   await here.gone('pvc', 'data-cache-1');
   assert.ok(await here.uid('pvc', 'data-cache-0'));
 });

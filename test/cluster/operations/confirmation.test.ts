@@ -166,9 +166,9 @@ test('pods wait for a Secret that a Job of the same manifest may create', async 
   const job = here.object('batch/v1', 'Job', 'keygen', { spec: { template } });
   const textOf = async (...objects: readonly Manifest[]) =>
     dialogText(await planOf(worker, applying(here.namespace, ...objects.map(written)))).join('\n');
-  assert.match(await textOf(set), /Secret "keys" not found\. Create it/);
+  assert.match(await textOf(set), /Secret "keys" not found\.[^]*\nCreate it/);
   assert.match(
     await textOf(set, job),
-    /^db-0 will wait until Secret "keys" exists\. Another workload .* it\.$/m,
+    /^Warning: db-0 will wait until Secret "keys" exists\.[^]*^Another workload .* it\.$/m,
   );
 });

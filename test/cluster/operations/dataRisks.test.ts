@@ -81,8 +81,8 @@ test('Delete Pod offers to retain a volume that only the pod keeps', async (t) =
   const row = await here.podRow('last-0');
   const [first] = await answering(["Don't Retain Volumes"], () => deletePod(deps, row));
   const [second] = await answering(['Retain Volumes First', 'Delete'], () => deletePod(deps, row));
-  assertWarnsOfLoss(first, /data-last-0 is being deleted, and goes with its pod/);
-  assert.match(second.text, /reclaim policy to Retain[^]*deletes volume claim data-last-0/);
+  assertWarnsOfLoss(first, /data-last-0 \(1Mi\) is being deleted, and goes with its pod/);
+  assert.match(second.text, /reclaim policy of \S+ to Retain[^]*Deletes volume claim data-last-0/);
   await here.gone('pvc', 'data-last-0', claim);
   const released = await eventually('the volume is released', async () => {
     const live = await here.get<{
@@ -102,8 +102,8 @@ test('Restart and Delete Pod warn about ephemeral volumes, and keep the other cl
   const [restart] = await answering(["Don't Retain Volumes"], () => restartSet(deps, setRow(set)));
   const [deletion] = await answering(["Don't Retain Volumes", 'Delete Data'], () => deletePod(deps, row));
   for (const dialog of [restart, deletion]) {
-    assertWarnsOfLoss(dialog, /Ephemeral volume cache-0-scratch is deleted with its pod/);
-    assert.match(dialog.text, /keeps volume claim data-cache-0\.$/m);
+    assertWarnsOfLoss(dialog, /Ephemeral volume cache-0-scratch \(1Mi\) is deleted with its pod/);
+    assert.match(dialog.text, /Keeps volume claim data-cache-0\.$/m);
   }
   await here.gone('pvc', 'cache-0-scratch', scratch);
   assert.equal(await here.uid('pvc', 'data-cache-0'), data);
@@ -141,12 +141,12 @@ test('Delete, Keep Claims skips a custom resource that owns the namespace of the
 
   const [withData] = await answering(['Delete with Data'], () => deleteManifest(deps, manifest));
   assertWarnsOfLoss(withData, /data-db-0/);
-  assert.match(withData.text, new RegExp(`deletes namespace ${owned.namespace} with all contents`));
+  assert.match(withData.text, new RegExp(`Deletes namespace ${owned.namespace} with all contents`));
 
   const [dialog] = await answering(['Delete, Keep Claims', 'Delete, Keep Claims'], () =>
     deleteManifest(deps, manifest),
   );
-  assert.match(dialog.text, /keeps .*Gadget tenant/);
+  assert.match(dialog.text, /Keeps .*Gadget tenant/);
   await owned.gone('sts', 'db');
   await owned.uid(`gadgets.${group}`, 'tenant');
   await owned.uid('namespace', owned.namespace);
@@ -164,7 +164,7 @@ test('Delete lists a Secret that the set owns', async () => {
   const [dialog] = await answering(['Delete, Keep Claims', 'Delete, Keep Claims'], () =>
     deleteRows(deps, setRow(set)),
   );
-  assert.match(dialog.text, /deletes .*Secret password/);
+  assert.match(dialog.text, /Deletes .*Secret password/);
   await here.gone('secret', 'password');
   await here.uid('pvc', 'data-owner-0');
 });
@@ -304,8 +304,8 @@ test('counts all claims in the dialog, and lists them in the plan', async () => 
   );
   const answers = ['Delete with Data', 'Show Plan', 'Delete with Data'];
   const [dialog] = await answering(answers, () => deleteRows(deps, setRow(set)));
-  assertWarnsOfLoss(dialog, /31 volume claims will be deleted: .* and 23 more/);
-  for (const claim of claims) assert.ok(shownPlan().includes(`${claim} (loses data)`), claim);
+  assertWarnsOfLoss(dialog, /31 volume claims will be deleted: .* and 28 more/);
+  for (const claim of claims) assert.ok(shownPlan().includes(`${claim} (delete, loses data)`), claim);
   assert.deepEqual(await left(), []);
 });
 
@@ -341,8 +341,8 @@ test('says which of two namespaces is deleted and which is kept', async () => {
   const [{ text, buttons }] = await answering(['Delete, Keep Claims', 'Delete, Keep Claims'], () =>
     deleteManifest(deps, manifest),
   );
-  assert.match(text, new RegExp(`deletes namespace ${empty.namespace} with all contents`));
-  assert.match(text, new RegExp(`keeps namespace ${full.namespace} `));
+  assert.match(text, new RegExp(`Deletes namespace ${empty.namespace} with all contents`));
+  assert.match(text, new RegExp(`Keeps namespace ${full.namespace} `));
   assert.doesNotMatch(buttons.join(), /Namespace/);
   await empty.gone('namespace', empty.namespace);
   await full.uid('namespace', full.namespace);

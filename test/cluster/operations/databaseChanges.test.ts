@@ -90,7 +90,7 @@ describe('a change of version', () => {
     await here.runs('db', ['mongo:9.0.1', 'mongo:9.0.1']);
     assert.deepEqual(dataRisks(await plan(version('9.0.1'))), []);
     const back = await planOf(worker, { type: 'rollBack', set });
-    assert.match(messageOf(back, 'database-version'), /downgrades db .* MongoDB 8.0 may not read the data/);
+    assert.match(messageOf(back, 'database-version'), /^MongoDB 8.0 may not read the data .* downgrades db /);
   });
 
   test('rolling back an upgrade that has started warns, even if it was never ready', async (t) => {
@@ -139,7 +139,8 @@ describe('a change of version', () => {
     });
     await here.create('db', postgres('18'));
     const dialog = await dialogOf(here.manifest('db', postgres('19')));
-    assertDangerous(dialog, /PostgreSQL 18 to 19/);
+    assertDangerous(dialog, /^PostgreSQL 19 can't use the existing data of db\.$/);
+    assert.match(dialog.text, /PostgreSQL 18 to 19/);
     assert.match(dialog.text, /needs a dump or pg_upgrade/);
     assert.doesNotMatch(dialog.text, /mount|canary/);
   });

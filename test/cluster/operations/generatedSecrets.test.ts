@@ -95,7 +95,7 @@ test('the Secret stays with the claims, and goes with them', async (t) => {
   const values = await valuesIn(here.namespace);
 
   const keeping = await remove('Delete, Keep Claims', 'Delete, Keep Claims');
-  assert.match(keeping.text, /keeps Secret db-root and volume claim data-db-0\.$/);
+  assert.match(keeping.text, /Keeps Secret db-root and volume claim data-db-0\.$/);
   await here.gone('pod', 'db-0');
   assert.doesNotMatch((await apply('Apply')).text, /password|Secret/);
   await here.ready('db');

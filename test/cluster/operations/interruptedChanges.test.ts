@@ -193,7 +193,7 @@ test('shows the consequences of undoing a scale-up, and asks again if they chang
   await assert.rejects(apply(definition('scaled'), ["Don't Retain Volumes", 'Show Plan']), {
     code: 'cancelled',
   });
-  assert.match(fake.texts('dialog').join(), /data-scaled-1 will be deleted/);
+  assert.match(fake.texts('dialog').join(), /data-scaled-1 \(1Mi\) will be deleted/);
   assert.match(shownCommands(), / apply -f /);
   const deps = interfering('scale', 'sts/scaled', '--replicas=3');
   await assert.rejects(
@@ -333,7 +333,7 @@ test('the kubectl commands of a re-creation work without double quotes, which Wi
   await create('copied');
   const text = definition('copied', { serviceName: 'no', podManagementPolicy: undefined });
   await assert.rejects(apply(text.replace('1024Ki', '2Mi'), ['Show Plan']), { code: 'cancelled' });
-  assert.match(fake.texts('dialog').join(), /storage request 1Mi → 2Mi/);
+  assert.match(fake.texts('dialog').join(), /size 1Mi → 2Mi/);
   assert.doesNotMatch(shownCommands(), /"/);
   await runClipboard(t);
   const paths = [SIZE, POLICY, '.spec.serviceName', '.spec.podManagementPolicy'];

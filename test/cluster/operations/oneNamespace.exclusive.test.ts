@@ -52,7 +52,7 @@ test("promises no successor on nodes that it can't read, and adds no warning", a
   ] as const) {
     const text = textOf(await planOf(developer, operation));
     assert.match(text, /for re-creation/);
-    assert.doesNotMatch(text, /re-creates|Couldn't check/);
+    assert.doesNotMatch(text, /re-creates|Couldn't check/i);
   }
 });
 
@@ -63,8 +63,8 @@ test("promises no successor of a DaemonSet's pod, whose node may be excluded by 
   await cluster.must(['taint', 'node', NODE, 'other:NoSchedule']);
   t.after(() => cluster.must(['taint', 'node', NODE, 'other-']));
   const operation = deleting(pod.metadata.name);
-  assert.match(textOf(await planOf(admin, operation)), /won't come back/);
-  assert.doesNotMatch(textOf(await planOf(developer, operation)), /re-creates|Couldn't check/);
+  assert.match(textOf(await planOf(admin, operation)), /Won't return: agent on /);
+  assert.doesNotMatch(textOf(await planOf(developer, operation)), /re-creates|Couldn't check/i);
 });
 
 test("says that it couldn't check the nodes only if a StatefulSet selects other ones", async () => {
@@ -102,7 +102,7 @@ test("Replace Volume names Force Delete Pod if it can't read the node, and doesn
   const plan = await planOf(developer, operation);
   assert.ok(!isForced(plan));
   assert.match(textOf(plan), /If node only-1 is down, lost-1 stays until you run Force Delete Pod\./);
-  assert.doesNotMatch(textOf(plan), /re-creates/);
+  assert.doesNotMatch(textOf(plan), /re-creates/i);
 });
 
 test('knows whether the user may create namespaces, but only once it is connected', async (t) => {

@@ -360,6 +360,6 @@ test('warns of a renamed StatefulSet, whose release it still finds', async (t) =
 });
 
 test('warns of a downgrade, but not of a patch', async (t) => {
-  assert.match((await dataFindings(t, redis('8.2.1'), redis('7.4.1'))).join(), /^This downgrades shop-cache/);
+  assert.match((await dataFindings(t, redis('8.2.1'), redis('7.4.1'))).join(), / This downgrades shop-cache/);
   assert.deepEqual(await dataFindings(t, redis('8.2.1'), redis('8.2.2')), []);
 });

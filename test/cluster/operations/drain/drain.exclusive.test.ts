@@ -118,7 +118,9 @@ test("a drain that can't finish evicts one pod, says why it waits, and keeps its
     lines: [
       "The drain can't finish. Drain n1?",
       "PodDisruptionBudget q keeps q-0, q-1 on the node, because q-2 can't start elsewhere.",
+      'Waiting for the node: q-2',
       'Evicts up to 3 pods.',
+      "If the node won't return, use Replace Volume for q-2.",
     ],
     buttons: ['Show Plan', 'Drain'],
   });
@@ -154,7 +156,7 @@ test('with one pod per node, the pod waits for its node, and the advice is to un
     [lines[0], lines.at(-1), buttons[0]],
     [
       'db-0 will wait for the node. Drain n1?',
-      "If the node won't return, use Replace Volume for db-0.",
+      'Evicts 1 pod, and will finish. 1 workload stays up.',
       'Drain',
     ],
   );
@@ -194,7 +196,7 @@ test('after a cancellation, a second drain waits for the starting member, and as
   await pool.breakPod('zk-1');
   assert.deepEqual((await ask(drainNode)).lines.slice(0, 2), [
     'zk will lose its quorum. Drain n1?',
-    'Ready pods: 1 of 3. Not ready now: zk-1.',
+    'Only 1 of 3 will be ready. Not ready now: zk-1.',
   ]);
   assert.ok(
     'changed' in (await runPlan(worker, operation, first)),

@@ -234,7 +234,7 @@ test('fits hundreds of risks with hostile names, and keeps the cluster and the w
   assert.match(title, /^x.* will lose its quorum\. Delete pod .*-prod\/.*\?$/);
   assert.ok(title.length <= 401, title);
   const lines = dialogText(plan, { note: long });
-  assert.equal(lines[0], 'Ready pods: 1 of 3.');
+  assert.equal(lines[0], 'Only 1 of 3 will be ready.');
   assert.ok(lines.includes('Deletes 300 pods.'));
   assert.equal(lines.at(-1), 'Show Plan has 597 more.');
   for (const shown of [lines, fittingLines(many)]) {
@@ -322,8 +322,8 @@ test('names new claims with random names once', () => {
 test("doesn't promise to re-create a blocking pod if its successor has an obstacle", () => {
   const extras = [{ type: 'replacePods', names: ['db-1'] }] as const;
   const risks = [risk('availability', 'obstacle', 'The quota for pods is too low.')];
-  assert.match(dialogText(planWith({ extras })).join(' '), /^Also re-creates db-1/);
-  assert.match(dialogText(planWith({ extras, risks })).join(' '), /^Also deletes db-1/);
+  assert.match(dialogText(planWith({ extras })).join(' '), /^Also re-creates the unready db-1/);
+  assert.match(dialogText(planWith({ extras, risks })).join(' '), /^Also deletes the unready db-1/);
 });
 
 test('shows old → new for what matters most, and counts the rest', () => {

@@ -55,9 +55,8 @@ journey(
     );
     await window.milestone('plan');
 
-    // Closing the plan returns to the dialog.
-    await window.command('workbench.action.closeActiveEditor');
-    await window.dialog('Delete with Data');
+    // The tab asks for the name, too.
+    await window.palette('Confirm Plan');
     await window.validation(/Click here.* is a protected context/);
     await window.milestone('protected');
     assert.equal(await page.locator('.quick-input-message a').count(), 0, 'no link');

@@ -3,10 +3,10 @@ import { namedOperation } from '../operations/namedOperation.ts';
 import type { Operation } from '../operations/operation.ts';
 import { makePlan } from '../operations/planners.worker.ts';
 import { isDangerous } from '../plans/dialog/outcomes.ts';
-import { findRefusal, hasRisk, mayLoseData } from '../plans/planFacts.ts';
-import { planText } from '../plans/planText.ts';
 import { types } from '../plans/model/item.ts';
 import type { Plan } from '../plans/plan.ts';
+import { findRefusal, hasRisk, mayLoseData } from '../plans/planFacts.ts';
+import { planText } from '../plans/planText.ts';
 import { connect } from './connect.ts';
 import { type Options, UsageError } from './options.ts';
 

@@ -1,5 +1,5 @@
-import type { DescribedEffect, Plan } from './plan.ts';
 import type { DescribedRisk } from './dialog/riskTypes.ts';
+import type { DescribedEffect, Plan } from './plan.ts';
 
 /** Kinds that controllers derive from other objects. */
 const DERIVED = ['ControllerRevision', 'EndpointSlice', 'Endpoints', 'Lease', 'CiliumEndpoint', 'ReplicaSet'];

@@ -3,15 +3,15 @@
 import * as l10n from '@vscode/l10n';
 import { memo } from '../base/memo.ts';
 import { visible } from '../base/visible.ts';
-import { changeText, type FieldChange, objectLabel, permissionText } from './model/changeText.ts';
-import type { ObjectRef } from './model/refs.ts';
-import { type Workload, workloadKey, workloadsOf } from './model/workloads.ts';
-import type { DescribedEffect, Plan } from './plan.ts';
 import { isRestartMark, readyText } from './dialog/effectsText.ts';
 import { extrasText } from './dialog/extrasText.ts';
 import { newSetLines } from './dialog/metDataText.ts';
 import { compareKinds, labeled, type OutcomeKind } from './dialog/outcomeKinds.ts';
 import { findOutcomes, type Outcome } from './dialog/outcomes.ts';
+import { changeText, type FieldChange, objectLabel, permissionText } from './model/changeText.ts';
+import type { ObjectRef } from './model/refs.ts';
+import { type Workload, workloadKey, workloadsOf } from './model/workloads.ts';
+import type { DescribedEffect, Plan } from './plan.ts';
 import { podsReturn } from './planFacts.ts';
 
 type Section = readonly [title: string, lines: readonly string[]];

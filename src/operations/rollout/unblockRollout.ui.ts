@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
-import { fittingLines } from '../../base/shortened.ts';
 import { cancelled } from '../../base/errors.ts';
+import { fittingLines } from '../../base/shortened.ts';
 import { showDialog } from '../../host/notify.ts';
 import { selectedSet } from '../../host/pickers.ts';
-import { kindsText } from '../../plans/model/kindsText.ts';
 import { invalidError } from '../../plans/model/errors.ts';
+import { kindsText } from '../../plans/model/kindsText.ts';
 import { stepObjects } from '../../plans/model/refs.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import { present } from '../../views/text/present.ts';

@@ -3,11 +3,11 @@ import * as l10n from '@vscode/l10n';
 import { shortened } from '../../base/shortened.ts';
 import { namesText } from '../model/changeText.ts';
 import type { Plan } from '../plan.ts';
+import { commonNamespace, podsReturn } from '../planFacts.ts';
 import { effectLines, type Known } from './effectsText.ts';
 import { extrasText } from './extrasText.ts';
 import { compareKinds, labeled, type OutcomeKind, traitsOf } from './outcomeKinds.ts';
 import { findOutcomes, isAlarming, isGrave, type Outcome } from './outcomes.ts';
-import { commonNamespace, podsReturn } from '../planFacts.ts';
 import { sentences } from './riskType.ts';
 
 // A native dialog doesn't scroll. Lengths are in characters.

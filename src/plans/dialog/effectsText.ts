@@ -14,11 +14,11 @@ import { kindsText } from '../model/kindsText.ts';
 import { isAmong, type ObjectRef, stepObjects } from '../model/refs.ts';
 import { workloadKey, workloadsOf } from '../model/workloads.ts';
 import type { DescribedEffect, Drain, Plan } from '../plan.ts';
+import { hasRisk, isAdmitted, isDerived, isReturnChecked } from '../planFacts.ts';
 import type { Extra } from './extrasText.ts';
 import { newSetsText } from './metDataText.ts';
 import { compareKinds } from './outcomeKinds.ts';
 import type { Outcome } from './outcomes.ts';
-import { hasRisk, isAdmitted, isDerived, isReturnChecked } from '../planFacts.ts';
 import { sentences } from './riskType.ts';
 
 type Named = Pick<ObjectRef, 'kind' | 'name'>;
@@ -175,23 +175,29 @@ function restartText(
   const keys = workloadsOf(plan, pods).map(workloadKey);
   const sets = plan.availability.filter(({ set }) => keys.includes(workloadKey(set)));
   if (keys.length > 1) return sentences(text, stayUpText(sets, outcomes));
-  const { now = 0, fewest = 0 } = sets[0] ?? {};
+  const [{ now, fewest } = { now: 0, fewest: 0 }] = sets;
+  const isOutage = now > 0 && fewest === 0;
   // The outage of a single pod says it all.
-  if (pods.length === 1 && now === 1 && fewest === 0 && isReturnChecked(plan)) return '';
-  const isStated = fewest === 0 || fewest >= now || hasRisk(plan, 'majority', 'half-ready');
-  const turns = now - fewest === 1 && now >= pods.length && turnsText(plan, pods);
-  return sentences(turns || text, !isStated && readyText(fewest));
+  if (isOutage && pods.length === 1 && isReturnChecked(plan)) return '';
+  const staysUp = fewest > 0 && fewest < now && !hasRisk(plan, 'majority', 'half-ready');
+  return sentences(
+    takesTurns(plan, pods.length, now, fewest) ? turnsText(pods) : text,
+    staysUp && readyText(fewest),
+  );
 }
 
 /** Delete Pod takes all its pods at once, which costs only one ready pod if the others aren't ready. */
-function turnsText(plan: Plan, [first, ...others]: readonly DescribedEffect[]): string {
+function takesTurns(plan: Plan, count: number, now: number, fewest: number): boolean {
   const deletesAtOnce =
     plan.steps.some(({ type }) => type === 'deletePod') &&
     !plan.extras.some(({ type }) => type === 'restartPods');
-  if (others.length === 0 || deletesAtOnce || !isReturnChecked(plan)) return '';
-  return first?.node === undefined
-    ? l10n.t('{0} pods restart one at a time.', others.length + 1)
-    : l10n.t('{0} pods restart one node at a time.', others.length + 1);
+  return count > 1 && count <= now && now - fewest === 1 && !deletesAtOnce && isReturnChecked(plan);
+}
+
+function turnsText(pods: readonly DescribedEffect[]): string {
+  return pods[0]?.node === undefined
+    ? l10n.t('{0} pods restart one at a time.', pods.length)
+    : l10n.t('{0} pods restart one node at a time.', pods.length);
 }
 
 export function readyText(fewest: number): string {

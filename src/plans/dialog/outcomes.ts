@@ -6,8 +6,8 @@ import { nameKey } from '../model/item.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import { type Workload, workloadKey, workloadsOf } from '../model/workloads.ts';
 import type { Doubt, Drain, Plan } from '../plan.ts';
-import { compareKinds, type OutcomeKind, traitsOf } from './outcomeKinds.ts';
 import { hasRisk } from '../planFacts.ts';
+import { compareKinds, type OutcomeKind, traitsOf } from './outcomeKinds.ts';
 import { type Names, type RiskLevel, sentences, type Wording } from './riskType.ts';
 import type { DescribedRisk } from './riskTypes.ts';
 

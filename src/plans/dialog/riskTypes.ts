@@ -121,9 +121,10 @@ function asConditional({
     condition === 'change'
       ? l10n.t('If the change goes on: {0}', text)
       : l10n.t('If the rollout goes on: {0}', text);
+  const details = kind === 'filesLost' ? message : reason;
   const dataOutcome: Wording = {
     kind: kind === 'filesLost' || kind === 'warning' ? 'warning' : 'dataAtRisk',
-    reason: headline ? reason : conditional(kind === 'filesLost' ? message : reason),
+    reason: headline ? details : conditional(details),
     workloads,
     wayOut,
   };

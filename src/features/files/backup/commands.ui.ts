@@ -11,9 +11,9 @@ import {
   confirmPlan,
   type Question,
 } from '../../../operations/confirm.ui.ts';
-import { hasRisk } from '../../../plans/planFacts.ts';
 import { sentences } from '../../../plans/dialog/riskType.ts';
 import { namesText } from '../../../plans/model/changeText.ts';
+import { hasRisk } from '../../../plans/planFacts.ts';
 import type { SetRef } from '../../../state/objects/refs.ts';
 import type { UnfinishedRestore } from '../../../state/objects/restoreMark.ts';
 import { withFileProgress } from '../browseFiles.ui.ts';

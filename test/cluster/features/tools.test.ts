@@ -76,7 +76,7 @@ test('tools for language models give short answers, change nothing and read no S
   for (const [input, pattern] of [
     [{ ...db, operation: 'restart' }, /Pod db-1 \(re-create[^]*Pod db-0 \(re-create/],
     [{ ...db, operation: 'scale', replicas: 0 }, /"losesData":true.*data-db-1/s],
-    [{ ...db, operation: 'delete' }, /deletes .*db-0.*Couldn't check all secrets/s],
+    [{ ...db, operation: 'delete' }, /Couldn't check all secrets.*Pod db-0 \(delete/s],
     [{ kind: 'PersistentVolumeClaim', name: 'data-db-0', operation: 'delete' }, /"refused":true/],
   ] as const)
     assert.match(await call('preview_operation', input), pattern);

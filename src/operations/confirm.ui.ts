@@ -360,7 +360,10 @@ async function askInTab({ planTabs, settings }: ConfirmDeps, proposal: Proposal)
   ]);
   const title = dialogTitle(questionText(proposal), plan);
   const changes = news.map((line) => vscode.l10n.t('New: {0}', line));
-  const hint = vscode.l10n.t('Nothing has changed yet.');
+  const hint =
+    question.action === undefined
+      ? vscode.l10n.t('This is only a preview.')
+      : vscode.l10n.t('Nothing has changed yet. Use the buttons above, or run Confirm Plan or Cancel Plan.');
   const header = [title, changes, locationText(proposal), detailText(proposal) ?? [], hint]
     .flat()
     .map(visible)

@@ -73,7 +73,8 @@ export function effectLines(plan: Plan, outcomes: readonly Outcome[], known: Kno
   const [deletedLater, restartedLater, createdLater] = (['delete', 'recreate', 'create'] as const).map(
     (action) => textOf(withAction(action, 'change'), action === 'create'),
   );
-  const reused = objectsText(plan.reusedClaims ?? [], MAX_NAMES);
+  // A restore replaces the data of these claims.
+  const reused = !hasRisk(plan, 'stopped-meanwhile') && objectsText(plan.reusedClaims ?? [], MAX_NAMES);
   return [
     selectionText(selected),
     deletionText(deleted, asked),

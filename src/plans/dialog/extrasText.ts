@@ -29,7 +29,8 @@ const texts: Record<ExtraType, (names: string, isOne: boolean, podsReturn: boole
     podsReturn
       ? l10n.t('re-creates the unready {0}, or the change would be blocked', names)
       : l10n.t('deletes the unready {0}, or the change would be blocked', names),
-  restartPods: (names) => l10n.t('deletes {0}, because of OnDelete', names),
+  restartPods: (names, isOne) =>
+    isOne ? l10n.t('deletes {0} (OnDelete)', names) : l10n.t('deletes {0} in turn (OnDelete)', names),
   deleteClaims: (names, isOne) =>
     isOne
       ? l10n.t('replaces the empty, unbound claim {0}', names)

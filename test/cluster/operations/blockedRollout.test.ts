@@ -106,7 +106,7 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
       'replacePod Pod db-1',
     ]);
     const [{ text, buttons }] = await answering([], () => restart(commandDeps(worker), set, [set]));
-    assert.match(text, /^Restart .*\n.*Also deletes db-0, db-1, because of OnDelete[^]*use Delete Pod/);
+    assert.match(text, /^Restart .*\n.*Also deletes db-0, db-1 in turn \(OnDelete\)[^]*use Delete Pod/);
     assert.deepEqual(buttons, ['Show Plan', 'Restart']);
   });
 

@@ -180,6 +180,9 @@ test('says that an added pod gets its earlier data', () => {
   assert.deepEqual(dialogText(planWith({ effects, reusedClaims: [claim('data-db-2')] })), [
     'Creates pod db-2. The earlier data in data-db-2 is used again.',
   ]);
+  const risks = describeRisks([{ code: 'stopped-meanwhile', set: 'db', replicas: 3, isRunning: false }]);
+  const restoring = planWith({ effects, risks, reusedClaims: [claim('data-db-2')] });
+  assert.doesNotMatch(dialogText(restoring).join(), /earlier data/);
 });
 
 test("doesn't mention a kept claim if the data is outside it", () => {

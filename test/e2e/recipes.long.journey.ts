@@ -424,7 +424,7 @@ recipe('recipe-memory', 'gives a pod more memory without a restart', async (task
   await window.menu('db-0', 'Delete Pod');
   assert.match(await confirm(task, 'Cancel'), /resize of db-0 is lost/);
   await edit(task, /memory: 1Gi/g, 'memory: 2Gi');
-  assert.match(await apply(task, 'db.yaml', 'Cancel'), /re-creates.* db-0/);
+  assert.match(await apply(task, 'db.yaml', 'Cancel'), /db is down until a new pod is ready/);
   await edit(task, 'replicas: 1', `replicas: 1\n  ${onDelete}`);
   await apply(task);
   await window.until('db', /0\/1 updated \(OnDelete\)/);

@@ -13,6 +13,7 @@ export type Workloads = Readonly<Record<string, Workload>>;
 export function findWorkloads(model: Model, objects: readonly ObjectRef[]): Workloads {
   const all = [...model.state.items.values(), ...model.items.values()];
   const sets = Map.groupBy(all.filter(isSet), ({ namespace }) => namespace);
+  const keys = new Set(objects.map(nameKey));
   const found = new Map<string, Workload>();
   for (const item of all) {
     if (isSet(item) || isPod(item)) found.set(nameKey(item), workloadOf(item));
@@ -21,13 +22,14 @@ export function findWorkloads(model: Model, objects: readonly ObjectRef[]): Work
       found.set(nameKey({ ...types.Claim, namespace: item.namespace, name }), workloadOf(item));
   }
   for (const claim of all.filter(isClaim)) {
+    const volumeKey = nameKey({ ...types.Volume, name: volumeOf(claim) ?? '' });
+    if (!keys.has(nameKey(claim)) && !keys.has(volumeKey)) continue;
     const set = sets.get(claim.namespace)?.find((one) => isTemplateClaim(claim.name, one));
     const workload = set ? workloadOf(set) : found.get(nameKey(claim));
     if (!workload) continue;
     found.set(nameKey(claim), workload);
-    found.set(nameKey({ ...types.Volume, name: volumeOf(claim) ?? '' }), workload);
+    found.set(volumeKey, workload);
   }
-  const keys = new Set(objects.map(nameKey));
   return Object.fromEntries([...found].filter(([key]) => keys.has(key)));
 }
 

@@ -159,8 +159,8 @@ test('with maxSurge, Delete Pod says whether the node loses its working pod', as
   const here = await setUp(t, SURGE);
   await here.update('app:1', '1000');
   const [ofOld = '', ofNew = ''] = await deleteDialogs(t, here);
-  assert.match(ofOld, /\? shipper on agents-\d probably won't come back/);
-  assert.match(ofNew, /\? The new pod of shipper on agents-\d probably won't come back/);
+  assert.match(ofOld, /^shipper on agents-\d probably won't come back/);
+  assert.match(ofNew, /^The new pod of shipper on agents-\d probably won't come back/);
 });
 
 test('with maxSurge, Delete Pod expects the new pod to start if it only waits for the port of the old one', async (t) => {

@@ -408,11 +408,11 @@ export class Driver {
   async dialog(button: string | RegExp): Promise<{ readonly message: string; readonly detail: string }> {
     const box = this.page.locator('.monaco-dialog-box');
     await box.waitFor();
-    const detail = box.locator('.dialog-message-detail');
-    const dialogText = {
-      message: await box.locator('.dialog-message-text').innerText(),
-      detail: (await detail.count()) > 0 ? await detail.innerText() : '',
-    };
+    // A dialog without a detail has its message in the detail's element.
+    const parts = box.locator('.dialog-message-text, .dialog-message-detail');
+    await parts.first().waitFor();
+    const [message = '', detail = ''] = await parts.allInnerTexts();
+    const dialogText = { message, detail };
     await box.getByRole('button', { name: button, exact: typeof button === 'string' }).click();
     // Another dialog may open immediately.
     await box.filter({ hasText: dialogText.message }).waitFor({ state: 'hidden' });

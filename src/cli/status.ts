@@ -13,6 +13,7 @@ import {
   toWorkloadStatus,
   type WorkloadStatus,
 } from '../views/status.worker.ts';
+import { remarkText } from '../views/text/remarkText.ts';
 import { connect } from './connect.ts';
 import { type Options, UsageError } from './options.ts';
 
@@ -55,13 +56,18 @@ export async function printStatus(options: Options): Promise<boolean> {
       process.stdout.write(statuses.map((status) => `${JSON.stringify(status)}\n`).join(''));
     else
       process.stdout.write(
-        statuses.map(statusText).join('') || `No StatefulSets or DaemonSets in ${visible(where)}.\n`,
+        statuses.map((status) => statusText(status, sources.now)).join('') ||
+          `No StatefulSets or DaemonSets in ${visible(where)}.\n`,
       );
-    return statuses.some(({ severity }) => severity === 'warning' || severity === 'error');
+    return statuses.some(hasProblem);
   } finally {
     volumes.dispose();
     session.dispose();
   }
+}
+
+function hasProblem({ severity }: WorkloadStatus): boolean {
+  return severity === 'warning' || severity === 'error';
 }
 
 /** A mistyped namespace must not look healthy in a pipeline. Passes if the user may not read it. */
@@ -75,7 +81,7 @@ async function checkNamespace(client: Client, name: string): Promise<void> {
   }
 }
 
-function statusText(status: PrintedStatus): string {
+function statusText(status: PrintedStatus, now: number): string {
   const { kind, namespace, name, ready, desired, severity, cause, otherCauses = [], findings = [] } = status;
   const title = `${severity.padEnd(11)} ${kind} ${namespace}/${name}  ${ready}/${desired} ready`;
   const details = [
@@ -83,10 +89,11 @@ function statusText(status: PrintedStatus): string {
     ...otherCauses.flatMap((other) => [`Also: ${other.summary}`, ...causeLines(other)]),
     ...findings.map(({ message }) => `Note: ${message}`),
   ];
-  const { note } = status;
+  const { note, recent } = status;
+  const remark = recent && !hasProblem(status) && remarkText({ ...recent, age: now - Date.parse(recent.at) });
   if (note !== undefined && !details.some((line) => line.includes(note))) details.push(`Note: ${note}`);
   const lines = [
-    cause ? `${title}  ${cause.summary}` : title,
+    [title, remark, cause?.summary].filter(Boolean).join('  '),
     ...details.map((line) => `${' '.repeat(12)}${line}`),
   ];
   return lines.map((line) => `${visible(line)}\n`).join('');

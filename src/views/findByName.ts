@@ -1,4 +1,5 @@
 import { compareNames } from '../domain/names.ts';
+import { compareEvents, type RecentEvent } from '../state/members/recentEvents.ts';
 import type { Pod } from '../state/objects/objects.ts';
 import type { SetRef } from '../state/objects/refs.ts';
 
@@ -8,6 +9,17 @@ interface Match {
 }
 
 const MAX_MATCHES = 100;
+
+/** Puts the sets with an event first, the most important one at the top. The others keep their order. */
+export function recentFirst(
+  sets: readonly SetRef[],
+  eventOf: (set: SetRef) => RecentEvent | undefined,
+): readonly SetRef[] {
+  return sets
+    .map((set) => ({ set, event: eventOf(set) }))
+    .sort(({ event: a }, { event: b }) => (a && b ? compareEvents(a, b) : Number(!a) - Number(!b)))
+    .map(({ set }) => set);
+}
 
 /**
  * Returns the sets and pods whose namespace or name contains each word of `text`. Exact names come first,

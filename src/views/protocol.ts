@@ -2,7 +2,7 @@ import { notification, request } from '../rpc/messages.ts';
 import type { PortFacts } from '../state/objects/objects.ts';
 import type { ClusterRef, SetRef } from '../state/objects/refs.ts';
 import type { SetInManifest } from '../state/protocol.ts';
-import type { NodeMemberRow, NodePodRow, NodeRow, OrdinalRow, Row, SetRow } from './rows/rows.ts';
+import type { NodeMemberRow, NodePodRow, NodeRow, OrdinalRow, Remark, Row, SetRow } from './rows/rows.ts';
 
 export type ViewName = 'sets' | 'nodes' | 'forwards';
 
@@ -18,6 +18,7 @@ export interface RowChange {
 export interface NameMatch {
   readonly set: SetRef;
   readonly pod?: NodePodRow;
+  readonly remark?: Remark;
 }
 
 export const viewRequests = {
@@ -37,7 +38,9 @@ export const viewRequests = {
     }
   >('members'),
   /** Returns the sets and pods in the selected namespaces whose names match best. */
-  findByName: request<{ readonly text: string }, readonly NameMatch[]>('findByName'),
+  findByName: request<{ readonly text: string; readonly withRemarks?: boolean }, readonly NameMatch[]>(
+    'findByName',
+  ),
   nodes: request<void, readonly NodeRow[]>('nodes'),
 };
 

@@ -20,6 +20,7 @@ import type { ExpandedRow, RowPoll } from './polls/rowPoll.worker.ts';
 import type { RowChange } from './protocol.ts';
 import { formatKey, memberRowKey, parseKey, rowId } from './rows/keys.ts';
 import { Labels } from './rows/labels.ts';
+import { withRemark } from './rows/remarks.ts';
 import type { Row } from './rows/rows.ts';
 import type { NodeState, RowSources, SetState } from './rows/rowSources.ts';
 import { childRows, rootRows, type TreeName } from './rows/rowTree.ts';
@@ -235,7 +236,9 @@ export class RowService implements Disposable {
       // If nothing may be listed, the welcome view says so, with the next step. A row would hide it.
       const isDenied = parent === '' && this.#session.state.watch.type === 'denied';
       const shown = isDenied ? rows.filter(({ type }) => type !== 'problem') : rows;
-      return this.#labels.addTo(shown).map((row) => this.withPolledValues(row));
+      return this.#labels
+        .addTo(shown.map((row) => withRemark(row, sources)))
+        .map((row) => this.withPolledValues(row));
     } catch (error) {
       this.#log('error', logText(error));
       const key = formatKey({ type: 'problem', parent, id: 'objects' });

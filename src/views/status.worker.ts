@@ -4,6 +4,7 @@ import { delay, until } from '../base/waiting.ts';
 import type { Cause } from '../state/causes/cause.ts';
 import { Investigator } from '../state/evidence/investigator.ts';
 import { SecretMask } from '../state/evidence/secretMask.ts';
+import type { RecentEvent } from '../state/members/recentEvents.ts';
 import type { SetObject } from '../state/objects/objects.ts';
 import { type SetKind, setResources } from '../state/objects/refs.ts';
 import { allSets, type Session } from '../state/session/session.ts';
@@ -33,6 +34,8 @@ export interface WorkloadStatus {
   /** The causes of other pods, each once. Absent if there are none. */
   readonly otherCauses?: readonly StatusCause[];
   readonly manager?: { readonly kind: string; readonly name: string };
+  /** The most important event of the last day. `at` is in RFC 3339, and only a restart has a `reason`. */
+  readonly recent?: { readonly type: RecentEvent['type']; readonly at: string; readonly reason?: string };
   /** The faults of its Services, budgets and placement, each with its next step. Absent if there are none. */
   readonly findings?: readonly Pick<LiveFinding, 'code' | 'message'>[];
 }
@@ -135,7 +138,7 @@ export function toWorkloadStatus(
   sources: RowSources,
   findings: readonly LiveFinding[] = [],
 ): WorkloadStatus {
-  const { ready, manager } = row;
+  const { ready, manager, recent } = row;
   const { kind, namespace, name } = row.set;
   const [cause, ...otherCauses] = explainSet(row, sources).map(statusCause);
   return {
@@ -148,8 +151,15 @@ export function toWorkloadStatus(
     ...(cause && { cause }),
     ...(otherCauses.length > 0 && { otherCauses }),
     ...(manager && { manager: { kind: manager.kind, name: manager.name } }),
+    ...(recent && { recent: statusEvent(recent) }),
     ...(findings.length > 0 && { findings: findings.map(statusFinding) }),
   };
+}
+
+function statusEvent(event: RecentEvent): WorkloadStatus['recent'] {
+  // Kubernetes writes its times without milliseconds.
+  const at = new Date(event.at).toISOString().replace('.000', '');
+  return { type: event.type, at, ...(event.type === 'restart' && { reason: event.reason }) };
 }
 
 function statusFinding({ code, message, remedy }: LiveFinding) {

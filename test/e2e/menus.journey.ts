@@ -136,7 +136,7 @@ journey(
     for (const row of ['db', 'db-0', 'web', 'web-0']) await window.expand(row);
     await window.until('agent', /^Not ready/i);
     // A row's button leaves room for the start of its state.
-    assert.equal(await window.descriptionInSight('db'), '2/2 ready');
+    assert.match(await window.descriptionInSight('db'), /^2\/2 ready/);
     assert.match(await window.descriptionInSight('web-0'), /^.{18}/);
     await window.milestone('button');
     await window.menu('db-1', 'Copy Name');

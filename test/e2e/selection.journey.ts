@@ -148,7 +148,7 @@ journey(
     assert.deepEqual(await namedBy('Sets', ['gamma'], 'Restart', sets), ['delta', 'gamma']);
 
     await cluster.patch('statefulset', 'beta', namespace, { spec: { replicas: 1 } });
-    await window.until('beta', /^1\/1 ready$/);
+    await window.until('beta', /^1\/1 ready · created [^·]+$/);
     await click('Sets', 'alpha');
     await click('Sets', 'gamma', 'Shift');
     await run('Sets', sets, 'Port Forward');

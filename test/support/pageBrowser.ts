@@ -65,7 +65,7 @@ export function daemonSetPage(nodes: readonly string[], total = nodes.length): P
     zone: 'west-a',
     version: 'v1',
     isOutdated: false,
-    restarts: 0,
+    restarts: '0',
     age: '3d',
   };
   return {

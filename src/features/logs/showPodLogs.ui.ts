@@ -91,7 +91,9 @@ async function choose(worker: WorkerClient, args: readonly unknown[], title: str
   const [arg] = args;
   if (rowsOf(arg, args[1]).length > 0)
     return { pods: (await selectedPods(worker, args, title)).map(({ pod }) => pod) };
-  const { set, pod: podRow } = await selectedSetOrPod(worker, arg, title, (row) => row.pod !== undefined);
+  const { set, pod: podRow } = await selectedSetOrPod(worker, arg, title, {
+    accepts: (row) => row.pod !== undefined,
+  });
   if (podRow?.pod) return { pods: [podRow.pod] };
   const { members, ...containers } = await requestMembers(worker, set);
   const choices = members.flatMap((row) => {

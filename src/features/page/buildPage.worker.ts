@@ -7,7 +7,7 @@ import { isProblem } from '../../state/causes/podReasons.ts';
 import { stateText } from '../../state/causes/reasonText.ts';
 import { hasNoNodes } from '../../state/causes/setReasons.ts';
 import { WORST_FIRST } from '../../state/members/memberState.ts';
-import { nodeChangedAt, type StateFacts } from '../../state/members/podState.ts';
+import { isNodeReady, nodeChangedAt, type StateFacts } from '../../state/members/podState.ts';
 import { managerText } from '../../state/objects/managers.ts';
 import type { Node, NodeVersions, SetObject } from '../../state/objects/objects.ts';
 import { type Amount, type Fullness, fullPercent, isFull, type Usage } from '../../state/objects/usage.ts';
@@ -48,7 +48,7 @@ import {
   type PageProblem,
   type PageRows,
 } from './page.ts';
-import { claimFact, fact } from './podDetails.ts';
+import { claimFact, fact, restartCountText } from './podDetails.ts';
 import { readEvents } from './readEvents.worker.ts';
 import {
   type PageSources,
@@ -58,6 +58,7 @@ import {
   readPod,
   readVersions,
 } from './readPage.worker.ts';
+import { recentChanges } from './recentChanges.worker.ts';
 import { timelines } from './timelines.ts';
 
 const AFTER_PROBLEMS = 1000;
@@ -68,13 +69,19 @@ interface Candidate extends StateFacts {
   readonly node: string | undefined;
   /** True for a node's second pod. */
   readonly isExtra?: boolean;
+  /** Lists a pod before all others, the lowest first. It is negative. */
+  readonly outageRank?: number | undefined;
   row(): PodRow;
 }
 
 /** The part of a page that differs between sets and nodes. */
-type Header = Pick<Page, 'status' | 'origin' | 'problem' | 'findings' | 'facts' | 'configMaps'> & {
+type Header = Pick<
+  Page,
+  'status' | 'origin' | 'problem' | 'findings' | 'facts' | 'configMaps' | 'changes'
+> & {
   readonly row: Row;
   readonly explained?: readonly Explanation[];
+  readonly restartRows?: PageRows;
 };
 
 /** Returns the page of a set or node, and the rows for its buttons. Omits polled data until it arrives. */
@@ -86,6 +93,7 @@ export function buildPage(
   const {
     row,
     explained = [],
+    restartRows = [],
     ...header
   } = object.kind === 'Node' ? nodeHeader(object, from) : setHeader(object, from);
   const { shown, ...counts } = choose(listCandidates(object, from), choices, from);
@@ -121,7 +129,8 @@ export function buildPage(
     ...readEvents(object, { rows, selected: selected?.[1], hasProblem }, from),
   };
   const linked = explained.map(({ related }) => related?.row).filter((set) => set !== undefined);
-  return { page, rows: [['', row], ...members, ...linked.map((set) => [set.key, set] as const)] };
+  const others = [...linked.map((set) => [set.key, set] as const), ...restartRows];
+  return { page, rows: [['', row], ...members, ...others] };
 }
 
 function noMembersText(object: SetObject | Node, filter: string, sources: RowSources): string {
@@ -165,14 +174,15 @@ function setHeader(set: SetObject, from: PageSources): Header {
     configMaps: set.configMaps.map(visible),
     problem: problem && withOthers(problem, others),
     findings: findingsOf(set, from),
+    ...recentChanges(set, row, from),
     facts: [
+      ...fact(l10n.t('Secrets'), set.secrets.join(', ')),
       ...deniedLists(set, from.sources),
-      ...fact(l10n.t('CPU and memory'), row.ready > 0 ? from.service.polls.usage.problem : undefined),
       ...(isInTable || exclusions?.code === explained[0]?.cause.code
         ? []
         : fact(l10n.t('Excluded nodes'), exclusions?.evidence)),
       ...leftClaims(set, from.sources),
-      ...fact(l10n.t('Secrets'), set.secrets.join(', ')),
+      ...fact(l10n.t('CPU and memory'), row.ready > 0 ? from.service.polls.usage.problem : undefined),
     ],
   };
 }
@@ -230,7 +240,9 @@ function listCandidates(object: SetObject | Node, { sources }: PageSources): rea
   if (object.kind === 'Node') {
     return nodePodRows(object.meta.name, sources).map((row) => {
       const { state, reasons, pod } = row;
-      return { id: `${pod.ref.namespace}/${pod.ref.name}`, node: undefined, state, reasons, row: () => row };
+      const id = `${pod.ref.namespace}/${pod.ref.name}`;
+      const outageRank = isNodeReady(object) ? undefined : rankInOutage(row, sources);
+      return { id, node: undefined, state, reasons, outageRank, row: () => row };
     });
   }
   const members = allMembers(object, sources).map((member) => ({
@@ -242,6 +254,15 @@ function listCandidates(object: SetObject | Node, { sources }: PageSources): rea
     row: () => memberRow(object, member, sources),
   }));
   return object.kind === 'DaemonSet' ? members.sort((a, b) => compareNames(a.id, b.id)) : members;
+}
+
+/** On a failed node, a set without a ready pod matters most. Its agents are only needed while it runs. */
+function rankInOutage({ set: ref }: PodRow, sources: RowSources): number | undefined {
+  const set = sources.view.set(ref?.uid ?? '');
+  if (!set) return undefined;
+  const isDown = setRow(set, sources).ready === 0;
+  if (set.kind === 'StatefulSet') return isDown ? -3 : -1;
+  return isDown ? -2 : undefined;
 }
 
 /**
@@ -260,6 +281,7 @@ function choose(
   const matching = text === '' ? expected : all.filter(matches);
   // Lines stay in place during a rollout. A problem comes first only if it could be on another page.
   const rank = (member: Candidate): number => {
+    if (member.outageRank !== undefined) return member.outageRank;
     if (expected.length > PAGE_SIZE && isProblem(member))
       return urgencyRank(member) * WORST_FIRST.length + WORST_FIRST.indexOf(member.state);
     return AFTER_PROBLEMS + (member.state === 'excluded' ? 2 : Number(member.isExtra === true));
@@ -297,7 +319,7 @@ function buildLine(
     isOutdated: pod?.updated === false,
     ...(pod && {
       version: versions[view.pod(pod.ref.uid)?.revision ?? ''],
-      restarts: pod.restarts,
+      restarts: restartCountText(pod.restarts, view.pod(pod.ref.uid), now),
       age: formatDuration(Math.max(0, now - pod.created)),
       volume: volumeMeter(from.service.polls.volumes.fullest(pod.ref.namespace, pod.claims ?? [])),
     }),

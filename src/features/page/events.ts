@@ -4,7 +4,6 @@ import { shortListText } from '../../base/listText.ts';
 import { visibleLine } from '../../base/visible.ts';
 import { compareNames } from '../../domain/names.ts';
 import type { Warning } from '../../state/objects/objects.ts';
-import { isSetKind } from '../../state/objects/refs.ts';
 import { STOPPED_IMAGE } from '../../state/objects/repair.ts';
 import type { EventLine } from './page.ts';
 
@@ -40,13 +39,9 @@ export function eventLines(events: readonly TypedEvent[], now: number): readonly
     }));
 }
 
-/** Ignores the object's name in the message, and the pods and claims in a set's routine events. */
-function mergeKey({ type, reason, message, involved: { kind, name, uid } }: TypedEvent): string {
-  const isRoutine = type === 'normal' && isSetKind(kind);
-  const text = isRoutine
-    ? message.split(' ').filter((word) => !word.includes(name))
-    : message.replaceAll(uid, '').replaceAll(name, '');
-  return JSON.stringify([type, reason, text]);
+/** Ignores the object's name in the message. */
+function mergeKey({ type, reason, message, involved: { name, uid } }: TypedEvent): string {
+  return JSON.stringify([type, reason, message.replaceAll(uid, '').replaceAll(name, '')]);
 }
 
 /** Returns the newest message, and counts the merged ones that differ from it. */

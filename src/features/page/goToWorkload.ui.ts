@@ -6,6 +6,7 @@ import type { Pages } from './pages.ui.ts';
 
 /** *Go to Workload* finds a set or pod by name, and opens its page. */
 export async function goToWorkload({ worker, pages }: { worker: WorkerClient; pages: Pages }): Promise<void> {
-  const { set, pod } = await selectedSetOrPod(worker, undefined, vscode.l10n.t('Go to Workload'));
+  const title = vscode.l10n.t('Go to Workload');
+  const { set, pod } = await selectedSetOrPod(worker, undefined, title, { withRemarks: true });
   await pages.show((pod && toPageLocation(pod)) ?? { subject: set }, false);
 }

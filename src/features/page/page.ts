@@ -87,7 +87,8 @@ export interface MemberLine extends Icon, NodeVersions {
   /** The image tag, or the hash of the revision. */
   readonly version?: string | undefined;
   readonly isOutdated: boolean;
-  readonly restarts?: number | undefined;
+  /** For example `2 (7h ago)`. */
+  readonly restarts?: string | undefined;
   readonly age?: string | undefined;
   readonly cpu?: Meter | undefined;
   readonly memory?: Meter | undefined;
@@ -126,6 +127,28 @@ export interface EventLine {
   readonly objects: string;
   readonly count: number;
   readonly age: string;
+}
+
+/** A restart or a revision. */
+export interface ChangeLine {
+  /** If the line has a button, this is the ID of its entry in {@link PageRows}. */
+  readonly id: string;
+  readonly icon: string;
+  readonly title: string;
+  readonly lines: readonly string[];
+  readonly remedy?: string | undefined;
+  /** Both are absent if the time isn't recorded. */
+  readonly age?: string;
+  readonly time?: string;
+}
+
+export interface RecentChanges {
+  /** For example `Last changed by helm 3h ago`. */
+  readonly writer: string | undefined;
+  readonly lines: readonly ChangeLine[];
+  /** Why lines are missing. */
+  readonly notes: readonly string[];
+  readonly isLoading: boolean;
 }
 
 /** The recent history of an ordinal, across re-creations. */
@@ -169,7 +192,8 @@ export interface Page extends Icon {
   readonly filter: string;
   readonly selected?: MemberDetails | undefined;
   readonly history?: History | undefined;
-  /** Absent until they have been read. */
+  readonly changes?: RecentChanges | undefined;
+  /** For a set, only warnings. Absent until they have been read. */
   readonly events?: readonly EventLine[] | undefined;
   /** Why events are missing. */
   readonly eventNotes: readonly string[];

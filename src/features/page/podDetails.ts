@@ -5,12 +5,14 @@ import { visibleLine } from '../../base/visible.ts';
 import { compareNames } from '../../domain/names.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { containerStatus } from '../../state/members/podState.ts';
+import { lastRestarts } from '../../state/members/recentEvents.ts';
 import { hasClaim } from '../../state/needs/claims.ts';
-import type { ContainerFacts } from '../../state/objects/objects.ts';
+import type { ContainerFacts, Pod } from '../../state/objects/objects.ts';
 import { STOPPED_REASON } from '../../state/objects/repair.ts';
 import type { Usage } from '../../state/objects/usage.ts';
 import type { Row } from '../../views/rows/rows.ts';
 import { present } from '../../views/text/present.ts';
+import { ageText } from '../../views/text/remarkText.ts';
 import { join, restartsText } from '../../views/text/rowText.ts';
 import { usageLines } from '../../views/text/usageText.ts';
 import { fullnessLines } from '../../views/text/volumeText.ts';
@@ -40,6 +42,12 @@ export function containerFact(
     // The usage already includes requests and limits.
     usage ? join(...usageLines(usage)) : resourcesText(resources),
   );
+}
+
+/** Like kubectl's column RESTARTS, such as `2 (7h ago)`. */
+export function restartCountText(count: number, pod: Pod | undefined, now: number): string {
+  const last = Math.max(...lastRestarts(pod ? [pod] : []).map(({ at }) => at));
+  return count > 0 && last > 0 ? `${count} (${ageText(now - last)})` : String(count);
 }
 
 function lastExitText(

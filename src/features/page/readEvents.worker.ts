@@ -23,7 +23,7 @@ interface Shown {
   readonly hasProblem: boolean;
 }
 
-/** Returns the events of the subject and the selected pod, and the warnings of a set's pods and claims. */
+/** Returns the events of a node and its selected pod, or the warnings of a set, its pods and its claims. */
 export function readEvents(
   object: SetObject | Node,
   { rows, selected, hasProblem }: Shown,
@@ -31,8 +31,10 @@ export function readEvents(
 ): Pick<Page, 'events' | 'eventNotes'> {
   const { view, now } = from.sources;
   const { name, namespace } = object.meta;
+  // A node's failure is a normal event.
+  const types = object.kind === 'Node' ? '' : ',type=Warning';
   const about = (kind: string, name: string): string =>
-    `involvedObject.kind=${kind},involvedObject.name=${name}`;
+    `involvedObject.kind=${kind},involvedObject.name=${name}${types}`;
   // Events about nodes are in the namespace `default`.
   const own = listEvents(object, namespace || 'default', about(object.kind, name), from);
   const pod = selected?.pod?.ref;

@@ -59,14 +59,12 @@ export function readVersions(
   const labels = (owners.size > 0 ? [...owners.values()] : [[]]).map((own: readonly Pod[]) => {
     const revisions = new Set([...own.map(({ revision }) => revision), ...earlier].filter(Boolean));
     const template = from.sources.view.set(own[0]?.meta.owner?.uid ?? rows[0]?.set?.uid ?? '');
+    // A pod can also have injected containers.
+    const names = template && [...new Set([template.mainContainer, ...template.containers])];
     const images = [...revisions].map((revision) => {
       const pod = own.find((candidate) => candidate.revision === revision);
       const all = readImages(namespace, revision, pod, from);
-      // A pod can also have injected containers.
-      return [
-        revision,
-        all && (template?.containers.map((name) => all.get(name) ?? '') ?? [...all.values()]),
-      ] as const;
+      return [revision, all && (names?.map((name) => all.get(name) ?? '') ?? [...all.values()])] as const;
     });
     return Object.entries(versionLabels(new Map(images)));
   });

@@ -52,6 +52,14 @@ export class Reads implements Disposable {
     return (this.#answers.get(key) ?? {}) as Read<T>;
   }
 
+  /** Calls `read` once for each `version`. Returns the previous answer until the new one arrives. */
+  getVersion<T>(key: string, version: string, read: (signal: AbortSignal) => Promise<T>): Read<T> {
+    const answer = this.get(`${key} ${version}`, read, Infinity);
+    this.#used.add(key);
+    if (answer.value !== undefined || answer.problem !== undefined) this.#answers.set(key, answer);
+    return (this.#answers.get(key) ?? {}) as Read<T>;
+  }
+
   /** Forgets the answers that nobody has asked for since the last call. */
   sweep(): void {
     for (const key of this.#answers.keys()) {

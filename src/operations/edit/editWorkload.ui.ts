@@ -44,7 +44,7 @@ export async function fixInEditor(deps: Deps, arg?: unknown): Promise<void> {
   }
   if (!(isSetRow(row) || isMember(row)) || !row.set) return editWorkload(deps, arg);
   const cause = pageCause(row);
-  const podUid = isSetRow(row) ? row.unready?.podUid : row.pod?.ref.uid;
+  const podUid = isSetRow(row) ? (row.listedRestart ?? row.unready)?.podUid : row.pod?.ref.uid;
   await open(deps, row.set, cause && { cause, podUid });
 }
 

@@ -8,8 +8,8 @@ import type { OrdinalRow } from '../../views/rows/rows.ts';
 export interface RevisionSummary {
   readonly name: string;
   readonly number: number;
-  /** The creation time, in ms since 1970. */
-  readonly created: number;
+  /** The time (ms) since it last became the current one, if that is known. */
+  readonly age?: number | undefined;
   readonly images: readonly string[];
   /** The differences from the previous revision. Empty for the oldest one. */
   readonly changes: readonly FieldChange[];

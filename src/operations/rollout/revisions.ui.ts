@@ -8,9 +8,11 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import { changeText } from '../../plans/model/changeText.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { RESTARTED_AT } from '../../state/objects/templateChange.ts';
+import { join } from '../../views/text/rowText.ts';
 import type { DiffDocuments } from '../apply/diffDocuments.ui.ts';
 import { assertPossible, type ConfirmDeps, confirmPlan } from '../confirm.ui.ts';
 import { type RevisionSummary, rolloutRequests } from './protocol.ts';
+import { revisionParts } from './revisionText.ts';
 
 /** *Show Revisions*: compares any two versions of a set's pod template. */
 export async function showRevisions(
@@ -75,9 +77,10 @@ async function pickRevision(
 ): Promise<RevisionSummary> {
   const choices = revisions.map((revision) => ({
     label: vscode.l10n.t('Revision {0}', revision.number),
-    description: [formatDuration(Date.now() - revision.created), shortListText(revision.pods)]
-      .filter(Boolean)
-      .join(' · '),
+    description: join(
+      revision.age === undefined ? '' : formatDuration(revision.age),
+      shortListText(revision.pods),
+    ),
     detail: detailOf(revision),
     revision,
   }));
@@ -85,10 +88,7 @@ async function pickRevision(
 }
 
 function revisionText({ changes, images }: RevisionSummary): string {
-  const others = changes.filter(({ path }) => !path.endsWith(RESTARTED_AT));
-  const isRestart = changes.some(({ path, to }) => path.endsWith(RESTARTED_AT) && to !== '');
-  const parts = [isRestart ? vscode.l10n.t('Restarted') : '', changeText(others)];
-  return parts.filter(Boolean).join('; ') || images.join(', ');
+  return revisionParts(changes).join('; ') || images.join(', ');
 }
 
 function rollbackText({ rollbackChanges }: RevisionSummary): string {

@@ -28,18 +28,16 @@ export async function listRevisions(
   if (isUnchecked(snapshot, types.Revision, ref.namespace))
     throw new UserError({ code: 'forbidden', message: unlistedRevisions(set) });
   const pods = snapshot.podsOf(set);
-  return findRevisions(set, snapshot.items.values()).map(
-    ({ name, label, number, created, template }, i, all) => ({
-      name,
-      number,
-      created,
-      template: toYaml(template),
-      images: (template.spec?.containers ?? []).flatMap(({ image }) => image ?? []),
-      changes: describeForUser(templateChanges(all[i + 1]?.template ?? template, template), set.kind),
-      rollbackChanges: describeForUser(templateChanges(set.raw.spec?.template ?? {}, template), set.kind),
-      pods: pods.filter((pod) => revisionOf(pod) === label).map((pod) => pod.name),
-    }),
-  );
+  return findRevisions(set, snapshot.items.values()).map(({ name, label, number, at, template }, i, all) => ({
+    name,
+    number,
+    age: at === undefined ? undefined : Math.max(0, client.clock.date() - at),
+    template: toYaml(template),
+    images: (template.spec?.containers ?? []).flatMap(({ image }) => image ?? []),
+    changes: describeForUser(templateChanges(all[i + 1]?.template ?? template, template), set.kind),
+    rollbackChanges: describeForUser(templateChanges(set.raw.spec?.template ?? {}, template), set.kind),
+    pods: pods.filter((pod) => revisionOf(pod) === label).map((pod) => pod.name),
+  }));
 }
 
 export function serveRollout({ router, sessions, rows }: ViewServices): void {

@@ -31,6 +31,12 @@ export interface Managed {
   readonly action: 'delete' | 'recreate' | 'update' | 'replacePods';
 }
 
+interface ManagedValues extends Managed {
+  readonly state?: OperatorState | undefined;
+  /** True if Helm could do this rollback instead. */
+  readonly isHelmRollback?: boolean;
+}
+
 export const managerRiskTypes = {
   'claims-at-risk': defineRisk<ClaimValues & KnownRule>({
     meaning:
@@ -57,12 +63,12 @@ export const managerRiskTypes = {
     outcome: (risk) =>
       risk.isDangerous ? { kind: 'warning', reason: unknownEffectText(risk) } : { kind: 'unchecked' },
   }),
-  managed: defineRisk<Managed & Partial<Objects> & { state?: OperatorState }>({
+  managed: defineRisk<ManagedValues & Partial<Objects>>({
     meaning: 'A [manager](plans.md#managers) may undo the change, or fail because of it',
     level: ({ manager, action }) =>
       action === 'replacePods' && manager.type !== 'operator' ? 'detail' : 'other',
     losesData: false,
-    message: managedText,
+    message: (risk) => sentences(managedText(risk), helmAdvice(risk)),
     outcome: managedOutcome,
   }),
 };
@@ -103,14 +109,25 @@ export function managerName(manager: Managed['manager']): string {
   return manager.type === 'kubectl' ? 'kubectl apply --server-side' : managerText(manager);
 }
 
-function managedOutcome({ manager, action, state }: Managed & { state?: OperatorState }): Wording {
+function helmAdvice({ isHelmRollback }: ManagedValues): string | undefined {
+  return isHelmRollback
+    ? l10n.t('To roll back the whole release instead, use helm history and helm rollback.')
+    : undefined;
+}
+
+function managedOutcome(risk: ManagedValues): Wording {
+  const { manager, action, state } = risk;
   const name = managerName(manager);
   if (action === 'replacePods' && manager.type !== 'operator') return {};
   const isPlain = !state && manager.type !== 'operator' && action !== 'recreate';
-  return { kind: 'managed', names: [name], reason: isPlain ? l10n.t('{0} may undo this.', name) : undefined };
+  return {
+    kind: 'managed',
+    names: [name],
+    reason: isPlain ? sentences(l10n.t('{0} may undo this.', name), helmAdvice(risk)) : undefined,
+  };
 }
 
-function managedText({ manager, action, state }: Managed & { state?: OperatorState }): string {
+function managedText({ manager, action, state }: ManagedValues): string {
   const name = managerName(manager);
   if (action === 'replacePods')
     return sentences(

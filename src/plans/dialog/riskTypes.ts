@@ -93,8 +93,22 @@ function levelOf(risk: Risk): RiskLevel {
 /** Adds the levels and texts. Returns each risk once, the most serious first. */
 export function describeRisks(risks: readonly Risk[]): readonly DescribedRisk[] {
   const keyOf = (risk: DescribedRisk): string => `${'namespace' in risk && risk.namespace} ${risk.message}`;
-  const distinct = new Map(risks.map(describeRisk).map((risk) => [keyOf(risk), risk]));
+  const distinct = new Map(
+    withSafeAdvice(risks)
+      .map(describeRisk)
+      .map((risk) => [keyOf(risk), risk]),
+  );
   return [...distinct.values()].sort((a, b) => riskLevels.indexOf(a.level) - riskLevels.indexOf(b.level));
+}
+
+/** `helm rollback` has the same danger to data, and wouldn't warn of it. */
+function withSafeAdvice(risks: readonly Risk[]): readonly Risk[] {
+  const isDanger = ({ level, losesData }: DescribedRisk): boolean => level === 'data' || losesData;
+  return risks.map((risk) =>
+    'isHelmRollback' in risk && risks.map(describeRisk).some(isDanger)
+      ? { ...risk, isHelmRollback: false }
+      : risk,
+  );
 }
 
 export function describeRisk(risk: Risk): DescribedRisk {

@@ -91,7 +91,11 @@ export const rankOf = ({ path }: FieldChange): number =>
 
 /** Describes up to `most` changes on one line, such as `replicas 5 → 2; main: image db:1 → db:2`. */
 export function changeText(changes: readonly FieldChange[], most = MAX_CHANGES): string {
-  return fieldsText(changes, most, pathName);
+  return changeParts(changes, most).join('; ');
+}
+
+export function changeParts(changes: readonly FieldChange[], most = MAX_CHANGES): readonly string[] {
+  return fieldTexts(changes, most, pathName);
 }
 
 /** Like {@link changeText}, but without paths, such as `image db:1 → db:2; variable MODE`. */
@@ -100,7 +104,7 @@ export function shortChangeText(changes: readonly FieldChange[]): string {
   const important = all.filter((change) => rankOf(change) < IMPORTANT_FIELDS.length).length;
   const most = important > 0 ? Math.min(important, MAX_IMPORTANT_CHANGES) : MAX_SHORT_CHANGES;
   // Naming one more field takes no more room than counting it.
-  return fieldsText(all, all.length === most + 1 ? all.length : most, fieldName);
+  return fieldTexts(all, all.length === most + 1 ? all.length : most, fieldName).join('; ');
 }
 
 /** Leaves out the registry and path that both images have, and digests if the tags differ. */
@@ -136,12 +140,16 @@ function moreFieldsText(count: number): string {
   return count === 1 ? l10n.t('1 more field') : l10n.t('{0} more fields', count);
 }
 
-function fieldsText(changes: readonly FieldChange[], most: number, nameOf: (path: string) => string): string {
+function fieldTexts(
+  changes: readonly FieldChange[],
+  most: number,
+  nameOf: (path: string) => string,
+): string[] {
   const parts = byRank(changes)
     .slice(0, most)
     .map((change) => fieldText(change, nameOf(change.path)));
   if (changes.length > most) parts.push(moreFieldsText(changes.length - most));
-  return parts.join('; ');
+  return parts;
 }
 
 function pathName(path: string): string {

@@ -19,6 +19,7 @@ interface ManagedChange extends Managed {
   readonly before: AnySet;
   /** False for a manifest or an edit, which may have fields that an operator leaves alone, and for Resume. */
   readonly fightsOperator: boolean;
+  readonly isRollback: boolean;
 }
 
 /** Returns the managed objects that the steps change. Replacing pods leaves a manager nothing to undo. */
@@ -36,7 +37,7 @@ export function* managedChanges({ steps, model }: Future): Iterable<ManagedChang
     const manager = detectManager(item.kind, item.raw.metadata) ?? (mayConflict && serverSideKubectl(before));
     if (!manager || !isConcerned(model, manager, isSetOrEdited)) continue;
     const fightsOperator = !isResumed && (action !== 'update' || ownSteps.some(steersPods));
-    yield { item, before, manager, action, fightsOperator };
+    yield { item, before, manager, action, fightsOperator, isRollback: ownSteps.some(isRollback) };
   }
 }
 
@@ -50,6 +51,10 @@ function actionOf({ isDeleted, successor, changes = [] }: ObjectChange): Managed
 function isRestart(step: Step): boolean {
   const template = step.type === 'patch' ? (step.patch as AnySet).spec?.template : undefined;
   return template !== undefined && template.spec === undefined;
+}
+
+function isRollback(step: Step): boolean {
+  return step.type === 'patch' && '$patch' in ((step.patch as AnySet).spec?.template ?? {});
 }
 
 /** Returns whether a step scales a set, rolls it back, or moves its partition. */
@@ -75,7 +80,7 @@ function isConcerned(model: Model, manager: ManagedChange['manager'], isSetOrEdi
 
 /** Says who manages the changed objects, and refuses to fight a running operator. */
 export function* managerRisks(forecast: Forecast): Iterable<Risk> {
-  for (const { item, before, manager, action, fightsOperator } of managedChanges(forecast)) {
+  for (const { item, before, manager, action, fightsOperator, isRollback } of managedChanges(forecast)) {
     const state = forecast.related.operators.get(item.uid);
     const after: AnySet = item.raw;
     const growth = (after.spec?.replicas ?? 1) - (before.spec?.replicas ?? 1);
@@ -85,7 +90,17 @@ export function* managerRisks(forecast: Forecast): Iterable<Risk> {
       const advice = action === 'delete' ? deletionAdvice(manager, before) : changeAdvice(manager, growth);
       const message = sentences(l10n.t('Managed by {0}.', managerText(manager)), advice);
       yield { code: 'managed', level: 'refusal', message, objects: [item] };
-    } else yield { code: 'managed', manager, action, state, objects: [item] };
+    } else {
+      const isHelmRollback = isRollback && manager.type === 'helm';
+      yield {
+        code: 'managed',
+        manager,
+        action,
+        state,
+        ...(isHelmRollback && { isHelmRollback }),
+        objects: [item],
+      };
+    }
   }
 }
 

@@ -80,7 +80,9 @@ export interface SetBase {
   readonly minReadySeconds: number;
   readonly ports: readonly PortFacts[];
   readonly containers: readonly string[];
+  readonly mainContainer: string;
   readonly configMaps: readonly string[];
+  /** Includes those for pulling images. */
   readonly secrets: readonly string[];
   /** The name of the Secret that *Apply Manifest* generates. */
   readonly generatedSecret?: string;
@@ -105,6 +107,8 @@ export interface StatefulSet extends SetBase {
   readonly quorumSystem?: string;
   /** Set if a container runs a known system, and may give it a password. */
   readonly hasLogin?: true;
+  /** The count that the set had before Kube Sets stopped it. */
+  readonly stoppedFrom?: number;
   readonly stoppedBy?: StoppingOperation;
   /** Set if the set has replaced another one, and isn't complete yet. */
   readonly isRecreated?: true;

@@ -20,6 +20,7 @@ import { CORDON_TAINT } from '../../domain/names.ts';
 import { ROLE_LABELS } from '../../domain/podLabels.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { hasLogin } from '../../systems/connectionStrings.ts';
+import { findMainContainer } from '../../systems/mainContainer.ts';
 import { detectMembership, votingSystem } from '../../systems/members.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../needs/claims.ts';
 import { findGeneratedSecret, findNames } from '../needs/references.ts';
@@ -47,7 +48,7 @@ import type {
 } from './objects.ts';
 import { hasOnlyStoppedImages, REPAIR_LABEL, repairSince, STOPPED_REASON } from './repair.ts';
 import { readMark } from './restoreMark.ts';
-import { readStoppingOperation } from './stopNote.ts';
+import { readNote, readStoppingOperation } from './stopNote.ts';
 import { RESTARTED_AT } from './templateChange.ts';
 import { RECREATION_MARK } from './unfinishedWork.ts';
 
@@ -272,10 +273,15 @@ const CONTAINER_STATES = ['waiting', 'running', 'terminated'] as const;
 // Reduces API objects to the fields that are used. Missing fields get the API server's defaults
 // (pkg/apis/apps/v1/defaults.go).
 
-function workFacts(set: Json<V1StatefulSet>): Pick<StatefulSet, 'stoppedBy' | 'isRecreated'> {
+function workFacts(set: Json<V1StatefulSet>): Pick<StatefulSet, 'stoppedFrom' | 'stoppedBy' | 'isRecreated'> {
+  const stoppedFrom = readNote(set)?.replicas;
   const stoppedBy = readStoppingOperation(set);
   const isRecreated = set.metadata?.annotations?.[RECREATION_MARK] !== undefined;
-  return { ...(stoppedBy && { stoppedBy }), ...(isRecreated && { isRecreated }) };
+  return {
+    ...(stoppedFrom && { stoppedFrom }),
+    ...(stoppedBy && { stoppedBy }),
+    ...(isRecreated && { isRecreated }),
+  };
 }
 
 export function trimStatefulSet(raw: unknown): StatefulSet {
@@ -316,9 +322,10 @@ function trimSet(kind: string, set: Json<V1StatefulSet> | Json<V1DaemonSet>): Se
   const { metadata, spec } = set;
   const podSpec = spec?.template?.spec;
   const manager = detectManager(kind, metadata);
-  const templateWrite = lastTemplateWrite(metadata);
+  const templateWrite = lastWrite(metadata, 'template');
   const secret = findGeneratedSecret(set);
   const credentials = literalCredentials(podSpec);
+  const pullSecrets = (podSpec?.imagePullSecrets ?? []).flatMap(({ name }) => name || []);
   return {
     meta: trimMeta(metadata),
     ...(manager && { manager }),
@@ -331,19 +338,33 @@ function trimSet(kind: string, set: Json<V1StatefulSet> | Json<V1DaemonSet>): Se
     minReadySeconds: spec?.minReadySeconds ?? 0,
     ports: trimPorts(podSpec),
     containers: containerNames(podSpec),
+    mainContainer: findMainContainer(set),
     configMaps: findNames('ConfigMap', podSpec),
-    secrets: findNames('Secret', podSpec),
+    secrets: [...new Set([...findNames('Secret', podSpec), ...pullSecrets])],
     ...(secret && { generatedSecret: secret.name }),
   };
 }
 
-function lastTemplateWrite(metadata: Json<V1ObjectMeta> | undefined): SetBase['templateWrite'] {
+/** Returns the latest write of a manager that owns a field in this part of a set. */
+export function lastWrite(
+  metadata: Json<V1ObjectMeta> | undefined,
+  part: 'spec' | 'template',
+): SetBase['templateWrite'] {
   type OwnedFields = { 'f:spec'?: { 'f:template'?: object } } | undefined;
   return (metadata?.managedFields ?? [])
-    .filter(({ fieldsV1 }) => (fieldsV1 as OwnedFields)?.['f:spec']?.['f:template'])
+    .filter(({ fieldsV1 }) => {
+      const spec = (fieldsV1 as OwnedFields)?.['f:spec'];
+      return part === 'spec' ? spec : spec?.['f:template'];
+    })
     .map((entry) => ({ manager: entry.manager ?? '', at: time(entry.time) ?? 0 }))
     .sort((a, b) => a.at - b.at)
     .at(-1);
+}
+
+/** A rollback reuses a ControllerRevision. Only its `managedFields` then have the date. */
+export function lastRevisionWrite(metadata: Json<V1ObjectMeta> | undefined): number {
+  const writes = (metadata?.managedFields ?? []).map((entry) => time(entry.time) ?? 0);
+  return Math.max(time(metadata?.creationTimestamp) ?? 0, ...writes);
 }
 
 function trimClaimTemplate(raw: Json<V1PersistentVolumeClaim>): ClaimTemplate {

@@ -9,6 +9,7 @@ import { placementOn } from '../../state/needs/placement.ts';
 import type { Meta, Node, NodeVersions, Pod, SetObject } from '../../state/objects/objects.ts';
 import { isTrue } from '../../state/objects/podStatus.ts';
 import { clusterRef, setRef } from '../../state/objects/refs.ts';
+import { shortVersion } from '../text/shortVersions.ts';
 import { withNodesProblem } from './childRows.ts';
 import { formatKey } from './keys.ts';
 import type { NodePodRow, NodeRow, PodCount, Row, UnlistedNodeRow } from './rows.ts';
@@ -32,18 +33,27 @@ const rowsWithVersions = new WeakMap<NodeRow, NodeRow>();
 
 /** Adds the versions that differ between nodes, so that users see which nodes are patched. */
 function listedNodeRows(nodes: readonly Node[], sources: RowSources): readonly NodeRow[] {
-  const differs = (part: keyof NodeVersions) =>
-    new Set(nodes.map((node) => node[part]).filter(Boolean)).size > 1;
-  const [showsKernel, showsKubelet] = [differs('kernel'), differs('kubelet')];
+  const [kernels, kubelets] = [differingParts(nodes, 'kernel'), differingParts(nodes, 'kubelet')];
   return nodes.map((node) => {
     const row = nodeRow(node, sources);
-    const kernel = showsKernel ? node.kernel : undefined;
-    const kubelet = showsKubelet ? node.kubelet : undefined;
+    const shortVersions = {
+      kernel: kernels.get(node.kernel ?? ''),
+      kubelet: kubelets.get(node.kubelet ?? ''),
+    };
+    const { kernel, kubelet } = shortVersions;
     let shown = rowsWithVersions.get(row) ?? row;
-    if (shown.kernel !== kernel || shown.kubelet !== kubelet)
-      rowsWithVersions.set(row, (shown = { ...row, kernel, kubelet }));
+    if (shown.shortVersions?.kernel !== kernel || shown.shortVersions?.kubelet !== kubelet) {
+      shown = { ...row, kernel: kernel && node.kernel, kubelet: kubelet && node.kubelet, shortVersions };
+      rowsWithVersions.set(row, shown);
+    }
     return shown;
   });
+}
+
+/** Returns the short form of each version, or none if all nodes have the same. */
+function differingParts(nodes: readonly Node[], part: keyof NodeVersions): ReadonlyMap<string, string> {
+  const all = new Set(nodes.flatMap((node) => node[part] ?? []));
+  return new Map(all.size > 1 ? [...all].map((version) => [version, shortVersion(version, all)]) : []);
 }
 
 /** Returns the pods of a node in the shown namespaces. */

@@ -5,6 +5,7 @@ import { causeTypes } from '../../state/causes/table.ts';
 import { fieldsOfCause } from '../../state/causes/templateFields.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
 import type { Work } from '../../state/objects/unfinishedWork.ts';
+import { restartCause } from '../text/remarkText.ts';
 import { fullVolumeCause } from '../text/volumeText.ts';
 import {
   isMember,
@@ -224,6 +225,7 @@ export function setNote(row: SetRow): Cause | undefined {
 
 /** Returns what a page says about a row: its problem, or else its note. */
 export function pageCause(row: Row): Cause | undefined {
+  if (isSetRow(row) && row.listedRestart) return restartCause(row.listedRestart);
   return rowCause(row) ?? (isSetRow(row) ? setNote(row) : undefined);
 }
 

@@ -48,9 +48,7 @@ export function rootRows(
   const top = [
     ...deniedRows(sources, (namespace) => neededResources(sources, namespace)),
     ...(sources.isBadgeOnly ? [] : incidentRows(sets, sources)),
-    ...namespaceRows(sources, namespaces, unready).map((row) =>
-      withSeverities(row, byNamespace.get(row.name)),
-    ),
+    ...namespaceRows(sources, namespaces, unready).map((row) => withSummary(row, byNamespace.get(row.name))),
   ];
   return withPolledRow(top, sources);
 }
@@ -98,9 +96,15 @@ function readyRows(
     .filter((row) => row.terminatingClaim === undefined);
 }
 
-function withSeverities(row: NamespaceRow, sets: readonly SetRow[] = []): NamespaceRow {
+function withSummary(row: NamespaceRow, sets: readonly SetRow[] = []): NamespaceRow {
   const { error, warning } = Object.groupBy(sets, rowSeverity);
-  return { ...row, ...(error && { errors: error.length }), ...(warning && { warnings: warning.length }) };
+  const restarted = sets.filter(({ recent }) => recent?.type === 'restart').length;
+  return {
+    ...row,
+    ...(error && { errors: error.length }),
+    ...(warning && { warnings: warning.length }),
+    ...(restarted > 0 && { restarted }),
+  };
 }
 
 /**

@@ -4,6 +4,7 @@ import type { Reason } from '../../state/causes/reason.ts';
 import type { Member, PodAge } from '../../state/members/member.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
 import type { PodFacts, UnhealthyContainer } from '../../state/members/podState.ts';
+import type { RecentEvent, Restart } from '../../state/members/recentEvents.ts';
 import type { RolloutBlocker } from '../../state/members/rollout.ts';
 import type { Manager } from '../../state/objects/managers.ts';
 import type { NodeVersions } from '../../state/objects/objects.ts';
@@ -11,6 +12,9 @@ import type { PortFacts } from '../../state/objects/objects.ts';
 import type { ClusterRef, LabeledContext, NodeRef, PodRef, SetRef } from '../../state/objects/refs.ts';
 import type { Work } from '../../state/objects/unfinishedWork.ts';
 import type { Fullness, Usage } from '../../state/objects/usage.ts';
+
+/** An event of the last day. `age` (ms) is rounded down to what a row shows: minutes, and then hours. */
+export type Remark = RecentEvent & { readonly age: number };
 
 interface RowBase {
   /** Identifies the object of the row. See also `rowId`. */
@@ -37,6 +41,8 @@ interface WorkloadRow extends MeasuredRow {
   readonly fixedClass?: string;
   /** If true, only the set's revisions can tell which pods are old. Set on its row, and in the Nodes view. */
   readonly needsCurrentHash?: true;
+  /** Set only in the sidebar. */
+  readonly remark?: Remark;
 }
 
 export interface NamespaceRow extends RowBase {
@@ -51,6 +57,8 @@ export interface NamespaceRow extends RowBase {
   readonly warnings?: number;
   /** The number of other sets that use a claim that is being deleted. Absent if there are none. */
   readonly atRisk?: number;
+  /** The number of sets that had a restart in the last day. Absent if there are none. */
+  readonly restarted?: number;
   /** The number of volumes that are known to be almost full. Absent if there are none. */
   readonly fullVolumes?: number;
   /** The number of claims left behind by deleted StatefulSets. Absent if there are none. */
@@ -135,12 +143,18 @@ interface SetRowBase extends WorkloadRow, WholeSetFacts {
   readonly outdated?: number;
   readonly deleting: boolean;
   readonly unready?: UnreadyMember;
+  /** The most important event of the last day. It is never a problem. */
+  readonly recent?: RecentEvent;
+  /** Set if the row stands for this line of the page's *Recent changes*. */
+  readonly listedRestart?: Restart;
   readonly ports: readonly PortFacts[];
 }
 
 export interface StatefulSetRow extends SetRowBase {
   readonly type: 'statefulset';
   readonly replicas: number;
+  /** The count before *Scale* stopped the set. */
+  readonly stoppedFrom?: number;
   /** The first pod that stops a rolling update. `starting` is true if it may still become ready. */
   readonly blocked?: { readonly pod: string; readonly by: RolloutBlocker; readonly starting: boolean };
   /** Whether the partition excludes some pods from the update. */
@@ -253,6 +267,8 @@ export interface NodeRow extends PodCount, MeasuredRow, NodeRef, NodeVersions {
   readonly type: 'node';
   readonly uid: string;
   readonly ready: boolean;
+  /** The parts of these versions that differ. */
+  readonly shortVersions?: NodeVersions;
   /** Why the node lacks a network for pods. */
   readonly reason?: Reason;
   readonly unschedulable: boolean;

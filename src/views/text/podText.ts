@@ -10,6 +10,7 @@ import type { MemberState } from '../../state/members/memberState.ts';
 import { isSettling, type StateFacts } from '../../state/members/podState.ts';
 import { remedyText, rowCause } from '../rows/rowCause.ts';
 import type { PodRow } from '../rows/rows.ts';
+import { rowRemark } from './remarkText.ts';
 import { join, restartsText, type RowText, stateIcon, warningIcon, withClaimWarning } from './rowText.ts';
 import { nearLimitText, usageLines } from './usageText.ts';
 import { withFullVolume } from './volumeText.ts';
@@ -26,12 +27,14 @@ export function podText(row: PodRow): RowText {
   const status = pod?.status ?? memberStateText(row);
   const isRepeated = details.some((detail) => detail.toLowerCase().includes(status.toLowerCase()));
   const cause = rowCause(row);
+  const [remark, event] = rowRemark(row, cause !== undefined);
   const text = {
     noun: row.type === 'nodeMember' ? l10n.t('Node') : l10n.t('Pod'),
     ...labels(row),
     description: join(
       memberText(row),
       role,
+      remark,
       containers,
       nearLimitText(row.usage),
       restarts,
@@ -44,6 +47,7 @@ export function podText(row: PodRow): RowText {
       ...(pod?.node ? [l10n.t('Node {0}', pod.node)] : []),
       join(isRepeated ? '' : status, role, containers, restarts, revision, recreated),
       ...details,
+      event,
       remedyText(cause),
       ...usageLines(row.usage),
     ].filter(Boolean),

@@ -4,6 +4,7 @@ import { causeText } from '../../state/causes/cause.ts';
 import { reasonText, stateText } from '../../state/causes/reasonText.ts';
 import type { UnhealthyContainer } from '../../state/members/podState.ts';
 import { managerText } from '../../state/objects/managers.ts';
+import type { NodeVersions } from '../../state/objects/objects.ts';
 import { STOPPED_REASON } from '../../state/objects/repair.ts';
 import { isFull } from '../../state/objects/usage.ts';
 import {
@@ -31,6 +32,7 @@ import {
 import { forwardGroupText, forwardSetText, forwardText, namesText } from './forwardText.ts';
 import { incidentText } from './incidentText.ts';
 import { podText } from './podText.ts';
+import { rowRemark } from './remarkText.ts';
 import {
   errorIcon,
   join,
@@ -111,6 +113,7 @@ function namespaceText(row: NamespaceRow): RowText {
     row.notReady > errors + warnings ? l10n.t('{0} not ready', row.notReady) : '',
     row.atRisk ? l10n.t('{0} with data at risk', row.atRisk) : '',
     fullVolumesText(row.fullVolumes ?? 0),
+    row.restarted ? l10n.t('{0} had a restart', row.restarted) : '',
     retainedText(row.retained ?? 0),
   );
   return {
@@ -210,25 +213,26 @@ export function containerRowText(row: UnhealthyContainer): RowText {
 }
 
 function nodeText(row: NodeRow): RowText {
-  const description = join(
-    row.reason && causeText(row.reason),
-    row.ready ? '' : stateText('notReady'),
-    cordonText(row),
-    row.unreadyPods === undefined ? '' : l10n.t('{0} not ready', row.unreadyPods),
-    row.kernel && l10n.t('kernel {0}', row.kernel),
-    row.kubelet && l10n.t('kubelet {0}', row.kubelet),
-    nodePodsText(row),
-    shareText(row.usage),
-  );
+  const describe = ({ kernel, kubelet }: NodeVersions): string =>
+    join(
+      row.reason && causeText(row.reason),
+      row.ready ? '' : stateText('notReady'),
+      cordonText(row),
+      row.unreadyPods === undefined ? '' : l10n.t('{0} not ready', row.unreadyPods),
+      nodePodsText(row),
+      kernel && l10n.t('kernel {0}', kernel),
+      kubelet && l10n.t('kubelet {0}', kubelet),
+      shareText(row.usage),
+    );
   return {
     noun: l10n.t('Node'),
     label: row.name,
-    description,
+    description: describe(row.shortVersions ?? row),
     icon: 'server',
     ...severityIcon(row),
     tooltip: [
       l10n.t('Node {0}', row.name),
-      description,
+      describe(row),
       ...(row.reason ? [reasonText(row.reason)] : []),
       nodePodsNote(),
       ...shareLines(row.usage),
@@ -264,7 +268,13 @@ function unlistedNodeText({ name, pods, unreadyPods }: UnlistedNodeRow): RowText
 
 /** For example `2/3 ready`. */
 export function readyText(row: SetRow): string {
-  return l10n.t('{0}/{1} ready', row.ready, expectedPodCount(row));
+  if (row.type === 'daemonset' || row.replicas > 0)
+    return l10n.t('{0}/{1} ready', row.ready, expectedPodCount(row));
+  // A backup or restore says why the set is stopped, and starts it again.
+  if (!row.stoppedFrom || row.operation) return l10n.t('Stopped');
+  return row.stoppedFrom === 1
+    ? l10n.t('Stopped, had 1 pod')
+    : l10n.t('Stopped, had {0} pods', row.stoppedFrom);
 }
 
 const SET_ICONS = { statefulset: 'database', daemonset: 'server-environment' } as const;
@@ -277,7 +287,8 @@ function setText(row: SetRow): RowText {
   // The pod's own cause would make a correction look failed, so it then comes second.
   const [problem, oldProblem] = cause?.code === 'rollout-blocked' ? [undefined, failing] : [failing];
   const blocked = blockedText(row, problem);
-  const progress = progressText(row);
+  const hasProblem = cause !== undefined || blocked !== '';
+  const [remark, event] = rowRemark(row, hasProblem);
   const interrupted = interruptedOperation(row)?.summary;
   const others = unready?.otherProblems ?? [];
   const moreCauses = [...others.map(({ reason }) => reason), row.problem]
@@ -291,13 +302,16 @@ function setText(row: SetRow): RowText {
       ...moreCauses,
       blocked,
       oldPodText(oldProblem),
-      progress,
+      workText(row),
       nearText(row),
+      remark,
+      excludedText(row),
     ),
     icon: setIcon(row),
     tooltip: [
       `${set.kind} ${set.namespace}/${set.name}`,
-      join(interrupted, readyText(row), blocked, progress),
+      join(interrupted, readyText(row), blocked, progressText(row)),
+      event,
       optionalText(row.operation),
       ...(failing ? [`${failing.member}: ${memberText(failing, reasonText)}`] : []),
       optionalText(row.problem),
@@ -317,7 +331,7 @@ function setText(row: SetRow): RowText {
     text.description,
   );
   // The sidebar is narrow, so a cause comes first, unless the incident above the row names it.
-  const startsWithCause = (cause || blocked) && !row.incident;
+  const startsWithCause = hasProblem && !row.incident;
   const description = startsWithCause ? join(details, readyText(row)) : join(readyText(row), details);
   return { ...text, description, ...severityIcon(row) };
 }
@@ -360,6 +374,20 @@ function nearText({ usage }: SetRow): string {
 
 /** For example `1/3 updated`. */
 export function progressText(row: SetRow): string {
+  return join(workText(row), excludedText(row));
+}
+
+function excludedText(row: SetRow): string {
+  return row.type === 'daemonset' && row.excluded > 0 ? l10n.t('{0} excluded', row.excluded) : '';
+}
+
+function holdText(row: SetRow): string {
+  if (row.type === 'daemonset' || !row.held) return '';
+  if (row.holdsUpdate) return l10n.t('rollout on hold');
+  return row.rolling ? '' : l10n.t('on hold');
+}
+
+function workText(row: SetRow): string {
   const isOnHold = row.type === 'statefulset' && row.holdsUpdate === true;
   const updated =
     row.rolling || isOnHold ? l10n.t('{0}/{1} updated', row.updated, expectedPodCount(row)) : '';
@@ -368,10 +396,9 @@ export function progressText(row: SetRow): string {
     pendingUpdate(row)?.summary,
     row.deleting ? l10n.t('being deleted') : '',
     updated,
-    isOnHold ? l10n.t('rollout on hold') : '',
+    holdText(row),
     row.rolling || row.deleting || isWaiting(row) ? '' : startText(row.unready),
     row.settling ? l10n.t('{0} not available yet', row.settling) : '',
-    row.type === 'daemonset' && row.excluded > 0 ? l10n.t('{0} excluded', row.excluded) : '',
   );
 }
 

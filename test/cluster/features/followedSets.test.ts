@@ -44,7 +44,10 @@ test('sends the rows of followed sets, and their changes, while a cluster is con
     const [namespace] = await worker.children('sets');
     assert.ok(namespace);
     const rows = await worker.children('sets', namespace.key);
-    assert.deepEqual(updates.at(-1)?.sets[0]?.row, rows[0]);
+    assert.deepEqual(
+      { ...updates.at(-1)?.sets[0]?.row, remark: undefined },
+      { ...rows[0], remark: undefined },
+    );
 
     const [sent, began] = [updates.length, performance.now()];
     await cluster.patch('statefulset', 'db', ns.name, { spec: { replicas: 8 } });

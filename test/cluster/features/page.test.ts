@@ -67,7 +67,7 @@ const names = ({ members }: Page): readonly string[] => members.map(({ name }) =
 test('lists the Secrets of a set without permission to read them, and says why there is no usage', async (t) => {
   const envFrom = ['login', 'tls'].map((name) => ({ secretRef: { name } }));
   const db = workload('StatefulSet', 'db', {
-    podSpec: { containers: [{ name: 'main', image: 'db:1', envFrom }] },
+    podSpec: { containers: [{ name: 'main', image: 'db:1', envFrom }], imagePullSecrets: [{ name: 'pull' }] },
   });
   const factsOf = ({ facts }: Page) =>
     facts.map(({ label, lines }) => `${label}: ${lines.join()}`).join('\n');
@@ -77,8 +77,9 @@ test('lists the Secrets of a set without permission to read them, and says why t
   );
   const reader = await world(t, db, 'statefulsets,daemonsets,pods');
   await new TestPage(reader.worker, reader.set, {}).until((page) => {
-    assert.match(factsOf(page), /^Secrets: login, tls$/m);
-    assert.match(factsOf(page), /^CPU and memory: Unknown: .*permission/m);
+    assert.match(factsOf(page), /^Secrets: login, tls, pull\nCPU and memory: Unknown: .*permission.*$/);
+    assert.match(page.changes?.notes.join() ?? '', /^Can't list the revisions of db/);
+    assert.match(page.changes?.writer ?? '', /^Created by /);
   });
 });
 
@@ -97,10 +98,7 @@ test('follows a StatefulSet through a rollout, a deletion and its re-creation', 
         'm',
       ),
     );
-    assert.deepEqual(
-      shown.events?.map(({ reason, objects, count }) => `${reason} ${objects} ${count}`).sort(),
-      ['Scheduled db-1 1', 'SuccessfulCreate db 2'],
-    );
+    assert.deepEqual(shown.events, []);
   });
 
   await kubectl('set', 'image', 'statefulset/db', 'main=db:2');
@@ -167,7 +165,7 @@ test("investigates a pod that isn't ready, and continues after the worker has cr
   worker.thread?.terminate();
   await kubectl('label', 'pod/db-0', `${unreadyLabel}-`);
   await kubectl('scale', 'statefulset/db', '--replicas=0');
-  await page.until(({ status }) => assert.match(status, /^0\/0 ready/));
+  await page.until(({ status }) => assert.match(status, /^Stopped/));
   worker.log.length = 0;
 });
 
@@ -244,6 +242,44 @@ test("lists a DaemonSet's nodes in pages with problems first, and links to the p
     );
     assert.match(JSON.stringify(shown.facts), /node\.kubernetes\.io\/not-ready/);
   });
+});
+
+test('the page of a failed node lists sets without a ready pod first, and agents last', async (t) => {
+  const on = (name: string, replicas: number, hosts: readonly string[]) => {
+    const matchFields = (host: string) => [{ key: 'metadata.name', operator: 'In', values: [host] }];
+    const nodeSelectorTerms = hosts.map((host) => ({ matchFields: matchFields(host) }));
+    const term = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { spread: name } } };
+    const affinity = {
+      nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+      podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] },
+    };
+    return workload('StatefulSet', name, {
+      spec: { replicas },
+      podLabels: { spread: name },
+      podSpec: { affinity, containers: [{ name: 'main', image: 'db:1' }] },
+    });
+  };
+  const { kubectl, namespace, worker, set } = await world(t, daemonSet('agent'));
+  await cluster.create(namespace, on('pair', 2, ['n1', 'n23']), on('single', 1, ['n23']));
+  await kubectl('rollout', 'status', 'sts,ds');
+  const page = new TestPage(worker, { kind: 'Node', ...clusterRef(set), name: 'n23' });
+  const sets = (shown: Page) => names(shown).map((name) => name.split('-')[0]);
+  await page.until((shown) => assert.deepEqual(sets(shown), ['agent', 'pair', 'single']));
+  await cluster.setNodeReady('n23', false);
+  t.after(() => cluster.setNodeReady('n23', true));
+  await page.until((shown) => assert.deepEqual(sets(shown), ['single', 'pair', 'agent']));
+});
+
+test("a set's version is that of its main container", async (t) => {
+  const containers = [
+    { name: 'reload', image: 'quay.io/prometheus-operator/prometheus-config-reloader:v0.85.0' },
+    { name: 'server', image: 'quay.io/prometheus/prometheus:v3.5.0' },
+  ];
+  const { worker, set } = await world(
+    t,
+    workload('StatefulSet', 'prometheus-server', { podSpec: { containers } }),
+  );
+  await new TestPage(worker, set).until(({ members }) => assert.equal(members[0]?.version, 'v3.5.0'));
 });
 
 test('shows what a restricted user may read, and names what is missing', async (t) => {

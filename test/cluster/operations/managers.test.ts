@@ -251,6 +251,19 @@ suite('Helm', { concurrency: 4 }, () => {
     }
   }
 
+  test('Roll Back names helm rollback, unless it downgrades a database', async () => {
+    await using release = await Release.install();
+    const rollBack = () => planOf(worker, { type: 'rollBack', set: release.set });
+    assert.match(messageOf(await rollBack(), 'managed'), /use helm history and helm rollback\.$/);
+    for (const image of ['mongo:7.0', 'mongo:8.0']) {
+      await release.upgrade({ ...SECOND, image });
+      await release.assertDeployed({ ...SECOND, image });
+    }
+    const downgrade = await rollBack();
+    assert.ok(downgrade.risks.some(({ losesData }) => losesData));
+    assert.match(messageOf(downgrade, 'managed'), /--force-conflicts\.$/);
+  });
+
   test('Helm fails after Grow Volumes until the values have the new size, as the plan says', async () => {
     await using release = await Release.install();
     {

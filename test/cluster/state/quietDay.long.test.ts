@@ -14,6 +14,7 @@ import { connectionChanged } from '../../../src/state/protocol.ts';
 import { echoServer } from '../../support/echo.ts';
 import { followLogs, untilLive } from '../../support/laptop.ts';
 import { loggingPods } from '../../support/logs.ts';
+import { present } from '../../../src/views/text/present.ts';
 import { TestPage } from '../../support/page.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { untilReady } from '../controllers.ts';
@@ -107,7 +108,13 @@ describe(`an idle cluster for ${QUIET_MINUTES} minutes`, { concurrency: true }, 
       const changes = worker.changes.slice(earlierChanges).flatMap((push) => push.changes);
       t.diagnostic(`${renewals} tokens, ${expiries} expired watches, ${changes.length} changed rows`);
       assert.deepEqual(interruptions, []);
-      assert.deepEqual(changes, []);
+      // Only the age of the new set changes, at most once a minute.
+      const texts = changes.map(({ row }) => row && present(row).description);
+      assert.deepEqual(
+        texts.filter((text) => !/^\d\/\d ready · created \d+[mh] ago$/.test(text ?? '')),
+        [],
+      );
+      assert.equal(new Set(texts).size, texts.length);
       assert.ok(renewals > QUIET_MINUTES / 10);
       await assertEchoes(socket, 'last');
       await pods.write(0, `last line for ${role}`);

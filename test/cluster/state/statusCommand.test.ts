@@ -51,10 +51,11 @@ test('sets never show a problem while they start, are updated, or a node joins',
         const members = await Promise.all(sets.map(({ key }) => worker.children('sets', key)));
         for (const row of [...sets, ...members.flat()])
           if (rowCause(row)) problems.add(present(row).description);
-        return (
-          sets.map((row) => present(row).description).join() ===
-          `${nodes}/${nodes} ready · 2 excluded,2/2 ready`
+        const remark = '(created|changed) [^·,]+';
+        const settled = new RegExp(
+          `^${nodes}/${nodes} ready · ${remark} · 2 excluded,2/2 ready · ${remark}$`,
         );
+        return settled.test(sets.map((row) => present(row).description).join());
       },
       60_000,
     );
@@ -75,16 +76,20 @@ test('sets never show a problem while they start, are updated, or a node joins',
 });
 
 test('prints each healthy set and its excluded nodes, and exits with 0', async () => {
-  assert.deepEqual(await cliStatus(kubeconfig), {
-    code: 0,
-    stdout: [
-      'ok          DaemonSet default/agent  2/2 ready  Taint dedicated excludes 1 node',
-      '            Taint dedicated=database:NoSchedule not tolerated: database-1. Taint node-role.kubernetes.io/control-plane:NoSchedule not tolerated: control-plane-1.',
-      '            Next step: If the DaemonSet should run there, add a toleration to the pod template.',
-      'ok          StatefulSet default/db  2/2 ready\n',
-    ].join('\n'),
-    stderr: '',
-  });
+  const result = await cliStatus(kubeconfig);
+  assert.deepEqual(
+    { ...result, stdout: result.stdout.replaceAll(/\dm ago/g, 'just now') },
+    {
+      code: 0,
+      stdout: [
+        'ok          DaemonSet default/agent  2/2 ready  changed just now  Taint dedicated excludes 1 node',
+        '            Taint dedicated=database:NoSchedule not tolerated: database-1. Taint node-role.kubernetes.io/control-plane:NoSchedule not tolerated: control-plane-1.',
+        '            Next step: If the DaemonSet should run there, add a toleration to the pod template.',
+        'ok          StatefulSet default/db  2/2 ready  changed just now\n',
+      ].join('\n'),
+      stderr: '',
+    },
+  );
 });
 
 test('a user who may read only pods and sets gets the cause, and learns what couldn’t be read', async () => {

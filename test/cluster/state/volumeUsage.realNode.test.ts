@@ -325,7 +325,7 @@ describe('how full volumes are', { skip }, () => {
         await worker.all('sets');
         return worker.log.includes('debug Volume statistics of real-1: not available');
       });
-      assert.equal(present(await rowOf(worker, 'bytes')).description, '1/1 ready');
+      assert.match(present(await rowOf(worker, 'bytes')).description, /^1\/1 ready · created [^·]+$/);
       const rows = await worker.all('sets');
       assert.doesNotMatch(
         JSON.stringify([rows, worker.state, worker.log]),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findByName } from '../../../src/views/findByName.ts';
+import { findByName, recentFirst } from '../../../src/views/findByName.ts';
 import type { Pod } from '../../../src/state/objects/objects.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { pod, statefulSet } from '../state/support.ts';
@@ -25,6 +25,22 @@ function find(text: string, paths: readonly string[], replicas: number): readonl
   const matches = findByName(text, paths.map(setAt), (set) => podsOf(set, replicas));
   return matches.map((match) => `${match.set.namespace}/${(match.pod?.meta ?? match.set).name}`);
 }
+
+test('lists kills for memory, other restarts, changes and creations first, each the newest first', () => {
+  const restart = { type: 'restart', exitCode: 1, pod: '', podUid: '', container: '' } as const;
+  const events = {
+    created: { type: 'creation', at: 9 },
+    earlier: { type: 'change', at: 7 },
+    changed: { type: 'change', at: 8 },
+    crashed: { ...restart, reason: 'Error', at: 2 },
+    killed: { ...restart, reason: 'OOMKilled', at: 1 },
+  } as const;
+  const sets = ['a', ...Object.keys(events), 'z'].map((name) => setAt(`shop/${name}`));
+  assert.deepEqual(
+    recentFirst(sets, ({ name }) => events[name as keyof typeof events]).map(({ name }) => name),
+    ['killed', 'crashed', 'changed', 'earlier', 'created', 'a', 'z'],
+  );
+});
 
 test('lists exact names, then sets, then pods, and narrows them by namespace', () => {
   const sets = ['shop/mongodb', 'test/db'];

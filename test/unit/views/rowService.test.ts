@@ -11,7 +11,7 @@ import { RowService } from '../../../src/views/rowService.worker.ts';
 import type { Session } from '../../../src/state/session/session.ts';
 import { Store } from '../../../src/state/store/store.ts';
 import { FakeClock } from '../fakeClock.ts';
-import { NOW, claim, daemonSet, node, pod, statefulSet } from '../state/support.ts';
+import { ago, NOW, claim, daemonSet, node, pod, statefulSet } from '../state/support.ts';
 
 /** A store that records which pods are read. Computing the rows of a set reads its pods once. */
 class CountingStore extends Store {
@@ -391,7 +391,7 @@ describe('resource usage', () => {
     await poll();
     assert.deepEqual(
       screen.changes.map((change) => change.row && present(change.row).description),
-      ['1/1 ready · web-0: memory 98% of limit'],
+      ['1/1 ready · web-0: memory 98% of limit · created 1h ago'],
     );
     screen.service.show('sets', false);
     assert.equal(await poll(), false);
@@ -418,6 +418,46 @@ describe('resource usage', () => {
   });
 });
 
+test('remarks age without an event, and vanish after a day', () => {
+  const old = { creationTimestamp: ago(9 * 86_400) };
+  const helm = { manager: 'helm', time: ago(3_540), fieldsV1: { 'f:spec': { 'f:template': {} } } };
+  const status = { readyReplicas: 1 };
+  const db = statefulSet({ name: 'db', status, metadata: old });
+  const web = statefulSet({ generation: 2, status, metadata: { ...old, managedFields: [helm] } });
+  const lastState = { terminated: { reason: 'OOMKilled', exitCode: 137, finishedAt: ago(7 * 3_600) } };
+  const containerStatuses = [
+    { name: 'main', ready: true, restartCount: 1, state: { running: {} }, lastState },
+  ];
+  const pods = [pod('db-0', db, { status: { containerStatuses } }), pod('web-0', web)];
+  const screen = new Screen({ statefulsets: [db, web], pods });
+  const shown = ['', 'namespace/ctx/shop', `set/ctx/${db.meta.uid}`].flatMap((key) =>
+    screen.service.children('sets', key),
+  );
+  assert.deepEqual(
+    shown.map((row) => present(row).description),
+    [
+      '2 workloads · 1 had a restart',
+      '1/1 ready · OOMKilled 7h ago',
+      '1/1 ready · changed 59m ago',
+      'Ready · OOMKilled 7h ago · 1 restart',
+    ],
+  );
+  const pushedAfter = (minutes: number) => {
+    screen.clock.advance(minutes * 60_000);
+    screen.computed();
+    const latest = new Map(screen.changes.splice(0).map(({ key, row }) => [key, row]));
+    return [...latest.values()].map((row) => row && present(row).description).sort();
+  };
+  assert.deepEqual(pushedAfter(1), ['1/1 ready · changed 1h ago']);
+  assert.deepEqual(pushedAfter(17 * 60), [
+    '1/1 ready',
+    '1/1 ready · changed 18h ago',
+    '2 workloads',
+    'Ready · 1 restart',
+  ]);
+  assert.deepEqual(pushedAfter(6 * 60), ['1/1 ready']);
+});
+
 test('the rows of nodes show only the versions that differ between nodes', () => {
   const running = (name: string, kernelVersion: string, kubeletVersion = 'v1.37.0') =>
     node(name, { nodeInfo: { kernelVersion, kubeletVersion } });
@@ -430,12 +470,12 @@ test('the rows of nodes show only the versions that differ between nodes', () =>
     return screen.changes.splice(0).map(({ row }) => row && present(row).accessibilityLabel);
   };
   assert.deepEqual(pushedAfter(running('n1', '6.12')), [
-    'Node n1, kernel 6.12 · no pods to show',
-    'Node n2, kernel 6.8 · no pods to show',
+    'Node n1, no pods to show · kernel 6.12',
+    'Node n2, no pods to show · kernel 6.8',
   ]);
   assert.deepEqual(pushedAfter(running('n2', '6.12', 'v1.37.1')), [
-    'Node n1, kubelet v1.37.0 · no pods to show',
-    'Node n2, kubelet v1.37.1 · no pods to show',
+    'Node n1, no pods to show · kubelet v1.37.0',
+    'Node n2, no pods to show · kubelet v1.37.1',
   ]);
   assert.deepEqual(pushedAfter(running('n1', '6.12', 'v1.37.1')), [
     'Node n1, no pods to show',

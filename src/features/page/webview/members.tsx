@@ -53,7 +53,7 @@ function visibleColumns({ kind, members }: Page): readonly Column[] {
           </span>
         ),
     },
-    { title: l10n.t('Restarts'), from: 400, class: 'number', cell: ({ restarts }) => restarts?.toString() },
+    { title: l10n.t('Restarts'), from: 400, class: 'number', cell: ({ restarts }) => restarts },
     { title: l10n.t('Age'), from: 800, class: 'number', cell: ({ age }) => age },
     { title: l10n.t('CPU'), from: 780, cell: ({ cpu }) => cpu && <MeterView {...cpu} /> },
     { title: l10n.t('Memory'), from: 780, cell: ({ memory }) => memory && <MeterView {...memory} /> },

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { NodeMap } from '../../map/webview/nodeMap.tsx';
 import type { Tiles } from '../../map/webview/tiles.ts';
 import { type Button, type Page, PAGE_SIZE } from '../page.ts';
+import { Changes } from './changes.tsx';
 import { Members } from './members.tsx';
 import { useMenu } from './menus.tsx';
 import { Codicon, Facts, MenuButton, ProblemBox, Tools } from './parts.tsx';
@@ -25,8 +26,9 @@ export function PageView({ page, buttons, tiles }: Props) {
       <Header page={page} buttons={own} />
       {page.problem && <ProblemBox problem={page.problem} buttons={own} member="" color={page.color} />}
       <Findings page={page} />
-      <Facts facts={[...page.facts, ...configMapsFact(page, own)]} />
+      <Facts facts={[...configMapsFact(page, own), ...page.facts]} />
       <Members page={page} buttons={buttons} />
+      {page.changes && <Changes changes={page.changes} buttons={buttons} />}
       {page.history && page.history.timelines.length > 0 && <TimelineView history={page.history} />}
       {tiles && tiles.all.size > PAGE_SIZE && (
         <NodeMap
@@ -98,7 +100,8 @@ function configMapsFact({ configMaps = [] }: Page, buttons: readonly Button[]) {
   return lines.length > 0 ? [{ label: l10n.t('ConfigMaps'), lines }] : [];
 }
 
-function Events({ page: { events, eventNotes } }: { page: Page }) {
+function Events({ page: { kind, events, eventNotes } }: { page: Page }) {
+  if (kind !== 'Node' && !events?.length && eventNotes.length === 0) return null;
   const types = {
     warning: { title: l10n.t('Warning'), icon: 'warning', color: 'list.warningForeground' },
     resolved: { title: l10n.t('Resolved warning'), icon: 'history' },
@@ -107,7 +110,7 @@ function Events({ page: { events, eventNotes } }: { page: Page }) {
   const none = events ? l10n.t('No recent events.') : l10n.t('Loading…');
   return (
     <section>
-      <h2 id="events">{l10n.t('Events')}</h2>
+      <h2 id="events">{kind === 'Node' ? l10n.t('Events') : l10n.t('Warnings')}</h2>
       {events?.length ? (
         <table class="events" aria-labelledby="events">
           <thead>

@@ -41,11 +41,8 @@ test('lists current warnings first, and resolved ones last, and merges repeats a
   );
 });
 
-test("merges a set's routine events, but not its warnings about different pods", () => {
-  const about = (type: TypedEvent['type']) =>
-    [0, 1].map((i) => event(type, 'db', `create Pod db-${i}`, 3 - i));
-  assert.deepEqual(lines(...about('normal')), ['db: create Pod db-1 (and 1 similar) ×4 2m']);
-  assert.equal(lines(...about('warning')).length, 2);
+test("doesn't merge a set's warnings about different pods", () => {
+  assert.equal(lines(...[0, 1].map((i) => event('warning', 'db', `create Pod db-${i}`, 3 - i))).length, 2);
 });
 
 test('names predecessors and only a few objects, and shortens huge messages', () => {

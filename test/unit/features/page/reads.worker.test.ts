@@ -47,6 +47,22 @@ test('keeps the last answer after a failure, and waits a minute after a denial',
   );
 });
 
+test('reads each version once, and shows the previous answer in the meantime', async () => {
+  const { reads } = reading(() => 0);
+  let count = 0;
+  const get = (version: string) => {
+    const { value } = reads.getVersion('key', version, async () => ++count);
+    reads.sweep();
+    return value;
+  };
+  const answers = [];
+  for (const version of ['a', 'a', 'a', 'b', 'b', 'b']) {
+    answers.push(get(version));
+    await new Promise(setImmediate);
+  }
+  assert.deepEqual(answers, [undefined, 1, 1, 1, 2, 2]);
+});
+
 test('forgets answers that no page asks for', async () => {
   const { after, reads } = reading((count) => count);
   await after(0);

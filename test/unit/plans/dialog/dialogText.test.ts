@@ -411,3 +411,16 @@ test('the change of an image comes before those of other objects', () => {
     /^Changes: StatefulSet db \(image 2 → 1\), .* and 1 more$/,
   );
 });
+
+test('names helm rollback, but never beside a danger to data', () => {
+  const rollback = { ...helm('shop'), isHelmRollback: true };
+  const textsWith = (...others: readonly Risk[]) => {
+    const plan = planWith({ risks: describeRisks([rollback, ...others]) });
+    return [dialogText(plan).join('\n'), plan.risks.map(({ message }) => message).join('\n')];
+  };
+  for (const text of textsWith(down('db'))) assert.match(text, /helm history and helm rollback/);
+  for (const text of textsWith(upgrade('db'))) {
+    assert.match(text, /Helm release shop/);
+    assert.doesNotMatch(text, /helm (history|rollback)/);
+  }
+});

@@ -121,7 +121,7 @@ for (const [fields, running, interrupted] of [
   describe(`the row of a set that shows "${running}"`, () => {
     test('is progressing, and offers nothing that would be refused', () => {
       const { verdict, icon, causes, offers } = show(web(renewed(fields, STALE_AFTER - 1)));
-      assert.deepEqual([verdict, icon], [`progressing: 0/0 ready · ${running}`, 'loading~spin']);
+      assert.deepEqual([verdict, icon], [`progressing: Stopped · ${running}`, 'loading~spin']);
       assert.equal(causes[0]?.summary, running);
       const refused = ['scaleSet', 'editWorkload', 'restartSet', 'growVolumes', 'delete', 'browseFiles'];
       for (const command of [...refused, 'backUpSet', 'restoreSet', 'rollBack', 'holdRollout']) {
@@ -144,7 +144,7 @@ for (const [fields, running, interrupted] of [
     test('is an error after an interruption, with a button that starts the set', () => {
       for (const note of [fields, renewed(fields, STALE_AFTER)]) {
         const { verdict, tooltip, offers, sources } = show(web(note));
-        assert.equal(verdict, `error: ${interrupted} · 0/0 ready`);
+        assert.equal(verdict, `error: ${interrupted} · Stopped`);
         assert.match(tooltip, /Start the StatefulSet, which scales it back to 3/);
         assert.deepEqual(
           offers.filter((name) => name.startsWith('remedy:')),
@@ -177,7 +177,7 @@ describe('the row of a stopped set', () => {
 
   test('is healthy after a plain stop, also beside the marked claim of another set', () => {
     const { verdict, groups } = show(web('replicas=3'), [claim('data-web-0'), marked('data-db-0')]);
-    assert.deepEqual([verdict, groups], ['ok: 0/0 ready', ['Retained volumes']]);
+    assert.deepEqual([verdict, groups], ['ok: Stopped, had 3 pods', ['Retained volumes']]);
   });
 });
 
@@ -201,7 +201,7 @@ describe('the row of a set with a marked claim', () => {
   test('is an error that names the backup and offers Restore, whatever the note has', () => {
     for (const fields of [RESTORE, BACKUP, undefined]) {
       const { verdict, tooltip, offers, sources } = show(web(fields), claims);
-      assert.equal(verdict, 'error: Restore interrupted: shop-web-1 · 0/0 ready');
+      assert.equal(verdict, 'error: Restore interrupted: shop-web-1 · Stopped');
       assert.match(tooltip, /data-web-0 may be incomplete/);
       assert.ok(offers.includes('remedy:restoreSet') && !offers.includes('backUpSet'));
       const [namespace] = rootRows('sets', { ...sources, isBadgeOnly: true }, undefined);
@@ -234,7 +234,7 @@ describe('the row of a set with a marked claim', () => {
   });
 
   test('shows progress while any window restores it', () => {
-    assert.equal(show(web(renewed(RESTORE)), claims).verdict, 'progressing: 0/0 ready · Restoring');
+    assert.equal(show(web(renewed(RESTORE)), claims).verdict, 'progressing: Stopped · Restoring');
   });
 
   test('is an error if another tool has started it, even with ready pods', () => {

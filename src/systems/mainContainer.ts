@@ -1,6 +1,7 @@
 import { fieldsOf, itemsOf, textOf } from './container.ts';
 import { imageName } from './imageReference.ts';
-import { systemFacts } from './images.ts';
+
+const HELPER = /exporter|reload|sidecar/;
 
 /**
  * Returns the name of the container that a set, given as JSON, is there for. Not every chart lists it first:
@@ -20,7 +21,7 @@ export function findMainContainer(set: unknown): string {
   const main =
     containers.find(({ name }) => name === defaultName) ??
     containers.find(({ image }) => words.includes(`-${imageName(image)}-`)) ??
-    containers.find(({ image }) => systemFacts(image)) ??
+    containers.find(({ image }) => !HELPER.test(imageName(image))) ??
     containers[0];
   return main?.name ?? '';
 }

@@ -32,7 +32,7 @@ export function serveViews({ router, sessions, rows }: ViewServices, sendState: 
     return nodeRows(rows.of(session).sources).filter((row) => row.type === 'node');
   });
   router.on(viewRequests.findByName, async ({ text, withRemarks }, signal) => {
-    // The first list doesn't wait for the pods of a large cluster.
+    // The first list waits at most briefly for the pods of a large cluster.
     const resources = text === '' ? setResources : ([...setResources, 'pods'] as const);
     const session = await sessions.openCurrentAndLoad(resources, signal);
     const { store, client } = session;

@@ -82,7 +82,7 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.openView('Kube Sets');
   await window.until('orders', /^1\/1 ready · OOMKilled (just now|\dm ago)$/);
   await window.until('cache', /^1\/1 ready · changed (just now|\dm ago)$/);
-  await window.until(namespace, '2 workloads · 1 had a restart');
+  await window.until(namespace, '1 had a restart · 2 workloads');
   const changes = window.webview.getByRole('table', { name: 'Recent changes' });
   await window.row('cache').locator('.label-name').click();
   await changes.getByText('main: env[MODE].value slow → fast').waitFor();

@@ -199,7 +199,7 @@ journey(
     const fluentd = await window.dialog('Apply');
     assert.match(fluentd.message, /^Apply fluentd\.yaml to/);
     assert.match(fluentd.detail, /DaemonSet fluentd/);
-    await window.until('fluentd', /^(\d+)\/\1 ready · 2 excluded/, 60_000);
+    await window.until('fluentd', /^(\d+)\/\1 ready · created [^·]+ · 2 excluded/, 60_000);
     await window.expand('fluentd');
     await window.expand('Excluded');
     await window.until('database-1', /Taint dedicated=database:NoSchedule not tolerated/);

@@ -77,7 +77,7 @@ interface Candidate extends StateFacts {
 /** The part of a page that differs between sets and nodes. */
 type Header = Pick<
   Page,
-  'status' | 'origin' | 'problem' | 'findings' | 'facts' | 'configMaps' | 'changes'
+  'status' | 'origin' | 'problem' | 'findings' | 'facts' | 'footnotes' | 'configMaps' | 'changes'
 > & {
   readonly row: Row;
   readonly explained?: readonly Explanation[];
@@ -182,8 +182,8 @@ function setHeader(set: SetObject, from: PageSources): Header {
         ? []
         : fact(l10n.t('Excluded nodes'), exclusions?.evidence)),
       ...leftClaims(set, from.sources),
-      ...fact(l10n.t('CPU and memory'), row.ready > 0 ? from.service.polls.usage.problem : undefined),
     ],
+    footnotes: fact(l10n.t('CPU and memory'), row.ready > 0 ? from.service.polls.usage.problem : undefined),
   };
 }
 

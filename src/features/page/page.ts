@@ -181,6 +181,8 @@ export interface Page extends Icon {
   /** The faults of a set's Services, budgets and placement. Absent until the first two have been read. */
   readonly findings?: readonly { readonly message: string; readonly remedy: string }[] | undefined;
   readonly facts: readonly Fact[];
+  /** The facts at the end of the page. */
+  readonly footnotes?: readonly Fact[];
   readonly configMaps?: readonly string[] | undefined;
   readonly members: readonly MemberLine[];
   /** The text to show if `members` is empty. */

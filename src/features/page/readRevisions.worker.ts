@@ -8,10 +8,10 @@ import { getObject } from '../../kube/api/typedClients.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { unlistedRevisions } from '../../operations/rollout/planRollout.worker.ts';
+import { revisionChanges } from '../../operations/rollout/revisionChanges.worker.ts';
 import { revisionParts } from '../../operations/rollout/revisionText.ts';
-import { describeForUser } from '../../plans/model/changeText.ts';
 import { createItem, type SetItem, types } from '../../plans/model/item.ts';
-import { findRevisions, type Revision, templateChanges } from '../../plans/simulation/revisions.ts';
+import { findRevisions, type Revision } from '../../plans/simulation/revisions.ts';
 import { selectorText } from '../../state/evidence/reads.ts';
 import { literalCredentials } from '../../state/objects/credentials.ts';
 import type { SetObject, TemplateWrite } from '../../state/objects/objects.ts';
@@ -70,7 +70,7 @@ export function describeRevisions(all: readonly Revision[], kind: string): reado
 
 function changeLines({ number, template }: Revision, earlier: Revision | undefined, kind: string) {
   if (!earlier) return (template.spec?.containers ?? []).map(({ name, image }) => `${name}: image ${image}`);
-  const changes = describeForUser(templateChanges(earlier.template, template), kind);
+  const changes = revisionChanges(earlier.template, template, kind);
   // A rollback gives a revision a new number, so that its first place in the history is lost.
   const base = earlier.number === number - 1 ? '' : l10n.t('Compared with revision {0}:', earlier.number);
   return [base, ...revisionParts(changes, MAX_FIELDS)];

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { timeText } from '../../base/duration.ts';
 import { visibleLine } from '../../base/visible.ts';
-import { lastRestarts, type Restart } from '../../state/members/recentEvents.ts';
+import { lastRestarts, RECENT, type Restart } from '../../state/members/recentEvents.ts';
 import type { SetObject } from '../../state/objects/objects.ts';
 import { isTrue } from '../../state/objects/podStatus.ts';
 import type { SetRow } from '../../views/rows/rows.ts';
@@ -30,7 +30,8 @@ export function recentChanges(
     (signal) => readRevisions(session.client, set, signal),
   );
   const revisions = value?.revisions ?? [];
-  const restarts = lastRestarts(view.podsOf(uid));
+  const isOld = ({ at }: Restart): number => Number(at <= now - RECENT);
+  const restarts = lastRestarts(view.podsOf(uid)).toSorted((a, b) => isOld(a) - isOld(b));
   const shown = restarts.slice(0, MAX_RESTARTS);
   // One line is enough for each container of the template. If a pod isn't ready, the banner has its fix.
   const fixable = shown.filter((restart) => {
@@ -54,7 +55,11 @@ export function recentChanges(
   ];
   const notes = [
     restarts.length > MAX_RESTARTS &&
-      l10n.t('{0} of {1} restarts. The table of pods has them all.', MAX_RESTARTS, restarts.length),
+      l10n.t(
+        'Only {0} of {1} restarts are listed. Select a pod to see its own.',
+        MAX_RESTARTS,
+        restarts.length,
+      ),
     revisions.length > MAX_REVISIONS && l10n.t('Show Revisions has the older revisions.'),
     value?.denial ?? problem,
   ];
@@ -88,10 +93,16 @@ function restartLine(restart: Restart, set: SetObject, hasFix: boolean): ChangeL
 }
 
 /** A tool that only removes fields leaves no record. The last one that did would then get the blame. */
-function writerText({ write, revisions }: SetChanges, { meta }: SetObject, now: number): string | undefined {
+function writerText(
+  { write, revisions }: SetChanges,
+  { meta, generation }: SetObject,
+  now: number,
+): string | undefined {
   if (!write?.at || (revisions[0]?.at ?? 0) > write.at + REVISION_DELAY) return undefined;
-  const values = [visibleLine(write.manager), ageText(now - write.at)];
-  return write.at > meta.created
-    ? l10n.t('Last changed by {0} {1}', ...values)
-    : l10n.t('Created by {0} {1}', ...values);
+  // The API server's name for a client without a user agent.
+  if (write.manager === 'unknown') return undefined;
+  const tool = visibleLine(write.manager);
+  return generation > 1 && write.at > meta.created
+    ? l10n.t('Last changed by {0} {1}', tool, ageText(now - write.at))
+    : l10n.t('Created by {0} {1}', tool, ageText(now - meta.created));
 }

@@ -1,12 +1,11 @@
 import { UserError } from '../../base/errors.ts';
 import type { Client } from '../../kube/client.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
-import { describeForUser } from '../../plans/model/changeText.ts';
 import { types } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
 import { revisionOf } from '../../plans/model/sets.ts';
 import { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
-import { findRevisions, templateChanges } from '../../plans/simulation/revisions.ts';
+import { findRevisions } from '../../plans/simulation/revisions.ts';
 import { blockedRollout } from '../../state/members/rollout.ts';
 import { type SetRef, setResources } from '../../state/objects/refs.ts';
 import { sameCluster } from '../../state/session/sessions.ts';
@@ -15,6 +14,7 @@ import { getOrdinalMembers } from '../../views/rows/setRows.ts';
 import type { ViewServices } from '../../views/services.ts';
 import { unlistedRevisions } from './planRollout.worker.ts';
 import { type RevisionSummary, rolloutRequests } from './protocol.ts';
+import { revisionChanges } from './revisionChanges.worker.ts';
 
 /** Lists a set's revisions, the newest (current) one first. @throws UserError if they can't be listed */
 export async function listRevisions(
@@ -34,8 +34,8 @@ export async function listRevisions(
     age: at === undefined ? undefined : Math.max(0, client.clock.date() - at),
     template: toYaml(template),
     images: (template.spec?.containers ?? []).flatMap(({ image }) => image ?? []),
-    changes: describeForUser(templateChanges(all[i + 1]?.template ?? template, template), set.kind),
-    rollbackChanges: describeForUser(templateChanges(set.raw.spec?.template ?? {}, template), set.kind),
+    changes: revisionChanges(all[i + 1]?.template ?? template, template, set.kind),
+    rollbackChanges: revisionChanges(set.raw.spec?.template ?? {}, template, set.kind),
     pods: pods.filter((pod) => revisionOf(pod) === label).map((pod) => pod.name),
   }));
 }

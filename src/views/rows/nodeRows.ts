@@ -9,7 +9,7 @@ import { placementOn } from '../../state/needs/placement.ts';
 import type { Meta, Node, NodeVersions, Pod, SetObject } from '../../state/objects/objects.ts';
 import { isTrue } from '../../state/objects/podStatus.ts';
 import { clusterRef, setRef } from '../../state/objects/refs.ts';
-import { shortVersion } from '../text/shortVersions.ts';
+import { shortVersions } from '../text/shortVersions.ts';
 import { withNodesProblem } from './childRows.ts';
 import { formatKey } from './keys.ts';
 import type { NodePodRow, NodeRow, PodCount, Row, UnlistedNodeRow } from './rows.ts';
@@ -36,14 +36,19 @@ function listedNodeRows(nodes: readonly Node[], sources: RowSources): readonly N
   const [kernels, kubelets] = [differingParts(nodes, 'kernel'), differingParts(nodes, 'kubelet')];
   return nodes.map((node) => {
     const row = nodeRow(node, sources);
-    const shortVersions = {
+    const short = {
       kernel: kernels.get(node.kernel ?? ''),
       kubelet: kubelets.get(node.kubelet ?? ''),
     };
-    const { kernel, kubelet } = shortVersions;
+    const { kernel, kubelet } = short;
     let shown = rowsWithVersions.get(row) ?? row;
     if (shown.shortVersions?.kernel !== kernel || shown.shortVersions?.kubelet !== kubelet) {
-      shown = { ...row, kernel: kernel && node.kernel, kubelet: kubelet && node.kubelet, shortVersions };
+      shown = {
+        ...row,
+        kernel: kernel && node.kernel,
+        kubelet: kubelet && node.kubelet,
+        shortVersions: short,
+      };
       rowsWithVersions.set(row, shown);
     }
     return shown;
@@ -53,7 +58,7 @@ function listedNodeRows(nodes: readonly Node[], sources: RowSources): readonly N
 /** Returns the short form of each version, or none if all nodes have the same. */
 function differingParts(nodes: readonly Node[], part: keyof NodeVersions): ReadonlyMap<string, string> {
   const all = new Set(nodes.flatMap((node) => node[part] ?? []));
-  return new Map(all.size > 1 ? [...all].map((version) => [version, shortVersion(version, all)]) : []);
+  return shortVersions(all.size > 1 ? [...all] : []);
 }
 
 /** Returns the pods of a node in the shown namespaces. */

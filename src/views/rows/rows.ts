@@ -155,6 +155,8 @@ export interface StatefulSetRow extends SetRowBase {
   readonly replicas: number;
   /** The count before *Scale* stopped the set. */
   readonly stoppedFrom?: number;
+  /** Set while a set without replicas still has pods. */
+  readonly isStopping?: true;
   /** The first pod that stops a rolling update. `starting` is true if it may still become ready. */
   readonly blocked?: { readonly pod: string; readonly by: RolloutBlocker; readonly starting: boolean };
   /** Whether the partition excludes some pods from the update. */

@@ -107,13 +107,15 @@ function describeRow(row: Row): RowText {
 function namespaceText(row: NamespaceRow): RowText {
   const { errors = 0, warnings = 0 } = row;
   const setsText = row.sets === 1 ? l10n.t('1 workload') : l10n.t('{0} workloads', row.sets);
+  const restarts = row.restarted ? l10n.t('{0} had a restart', row.restarted) : '';
+  const isCalm = rowSeverity(row) === 'ok';
   const description = join(
-    severitiesText(errors, warnings),
+    isCalm ? restarts : severitiesText(errors, warnings),
     row.sets === 0 ? '' : setsText,
     row.notReady > errors + warnings ? l10n.t('{0} not ready', row.notReady) : '',
     row.atRisk ? l10n.t('{0} with data at risk', row.atRisk) : '',
     fullVolumesText(row.fullVolumes ?? 0),
-    row.restarted ? l10n.t('{0} had a restart', row.restarted) : '',
+    isCalm ? '' : restarts,
     retainedText(row.retained ?? 0),
   );
   return {
@@ -270,6 +272,7 @@ function unlistedNodeText({ name, pods, unreadyPods }: UnlistedNodeRow): RowText
 export function readyText(row: SetRow): string {
   if (row.type === 'daemonset' || row.replicas > 0)
     return l10n.t('{0}/{1} ready', row.ready, expectedPodCount(row));
+  if (row.isStopping) return l10n.t('Stopping');
   // A backup or restore says why the set is stopped, and starts it again.
   if (!row.stoppedFrom || row.operation) return l10n.t('Stopped');
   return row.stoppedFrom === 1

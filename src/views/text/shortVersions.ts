@@ -2,15 +2,21 @@
 const PART = /v?\d+(?:\.\d+)*\b|\w+/g;
 
 /**
- * Returns the parts that tell a version from the others, such as `…165.249`. Clouds put what differs in the
- * middle, where the sidebar cuts it off.
+ * Returns the part that tells each version from the most similar one, such as `…165.249`. Clouds put it in
+ * the middle, where the sidebar would cut it off. If that is ambiguous, the versions stay whole.
  */
-export function shortVersion(version: string, all: ReadonlySet<string>): string {
-  const parts: readonly string[] = version.match(PART) ?? [];
-  const others = [...all].filter((other) => other !== version).map((other) => other.match(PART) ?? []);
-  const indexes = new Set(others.map((other) => parts.findIndex((part, i) => part !== other[i])));
-  // Another version may only be longer.
-  if (indexes.has(-1)) return version;
-  const shown = parts.filter((_, i) => indexes.has(i)).join('…');
-  return indexes.has(0) ? shown : `…${shown}`;
+export function shortVersions(all: readonly string[]): ReadonlyMap<string, string> {
+  const split = all.map((version): readonly string[] => version.match(PART) ?? []);
+  const short = split.map((parts) => {
+    const shared = split.filter((other) => other !== parts).map((other) => sharedStart(parts, other));
+    const index = Math.max(...shared);
+    return parts[index] && (index === 0 ? parts[index] : `…${parts[index]}`);
+  });
+  const isClear = new Set(short).size === all.length;
+  return new Map(all.map((version, i) => [version, (isClear && short[i]) || version]));
+}
+
+function sharedStart(parts: readonly string[], other: readonly string[]): number {
+  const index = parts.findIndex((part, i) => part !== other[i]);
+  return index < 0 ? parts.length : index;
 }

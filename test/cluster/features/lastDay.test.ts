@@ -127,7 +127,8 @@ for (const kind of ['StatefulSet', 'DaemonSet'] as const) {
       'main: env[DB_PASSWORD].value',
       'Change cause: Use DB_PASSWORD=***',
     ].join(' | ');
-    const first = await page.until((shown) => {
+    await page.until((shown) => {
+      assert.deepEqual(shown.events, []);
       assert.deepEqual(linesOf(shown), [
         'Revision 3 | main: image db:1 → db:2',
         second,
@@ -135,7 +136,6 @@ for (const kind of ['StatefulSet', 'DaemonSet'] as const) {
       ]);
       assert.match(shown.changes?.writer ?? '', /^Last changed by kubectl-set (just now|\dm ago)$/);
     });
-    assert.deepEqual(first.events ?? [], []);
 
     await change('rollout', 'undo', set);
     await page.until((shown) => {

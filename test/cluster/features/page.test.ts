@@ -69,8 +69,8 @@ test('lists the Secrets of a set without permission to read them, and says why t
   const db = workload('StatefulSet', 'db', {
     podSpec: { containers: [{ name: 'main', image: 'db:1', envFrom }], imagePullSecrets: [{ name: 'pull' }] },
   });
-  const factsOf = ({ facts }: Page) =>
-    facts.map(({ label, lines }) => `${label}: ${lines.join()}`).join('\n');
+  const factsOf = ({ facts, footnotes = [] }: Page) =>
+    [...facts, ...footnotes].map(({ label, lines }) => `${label}: ${lines.join()}`).join('\n');
   const admin = await world(t, db);
   await new TestPage(admin.worker, admin.set, {}).until((page) =>
     assert.match(factsOf(page), /^CPU and memory: Unknown: the cluster has no Metrics API/m),
@@ -79,7 +79,6 @@ test('lists the Secrets of a set without permission to read them, and says why t
   await new TestPage(reader.worker, reader.set, {}).until((page) => {
     assert.match(factsOf(page), /^Secrets: login, tls, pull\nCPU and memory: Unknown: .*permission.*$/);
     assert.match(page.changes?.notes.join() ?? '', /^Can't list the revisions of db/);
-    assert.match(page.changes?.writer ?? '', /^Created by /);
   });
 });
 

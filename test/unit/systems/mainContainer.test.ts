@@ -19,10 +19,10 @@ test('finds the image that the set or its application is named after', () => {
   assert.equal(mainOf('metrics', prometheus, { labels }), 'prometheus-server');
 });
 
-test("prefers kubectl's default container, and falls back on a known system, and then on the first", () => {
+test("prefers kubectl's default container, and falls back on the first that isn't a helper", () => {
   const annotations = { 'kubectl.kubernetes.io/default-container': 'app' };
   assert.equal(mainOf('redis', { cache: 'redis:8', app: 'shop:1' }, { annotations }), 'app');
-  assert.equal(mainOf('orders', { proxy: 'envoy:1', db: 'postgres:18' }), 'db');
-  assert.equal(mainOf('orders', { proxy: 'envoy:1', app: 'shop:1' }), 'proxy');
+  assert.equal(mainOf('orders', { metrics: 'postgres-exporter:1', db: 'postgres:18' }), 'db');
+  assert.equal(mainOf('orders', { app: 'shop:1', cache: 'redis:8' }), 'app');
   assert.equal(findMainContainer({}), '');
 });

@@ -436,7 +436,7 @@ test('remarks age without an event, and vanish after a day', () => {
   assert.deepEqual(
     shown.map((row) => present(row).description),
     [
-      '2 workloads · 1 had a restart',
+      '1 had a restart · 2 workloads',
       '1/1 ready · OOMKilled 7h ago',
       '1/1 ready · changed 59m ago',
       'Ready · OOMKilled 7h ago · 1 restart',

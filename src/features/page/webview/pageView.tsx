@@ -40,6 +40,7 @@ export function PageView({ page, buttons, tiles }: Props) {
         />
       )}
       <Events page={page} />
+      <Facts facts={page.footnotes ?? []} />
     </>
   );
 }

@@ -75,8 +75,8 @@ function* ofSummary(onServer: SetOnServer, row: SetRow, text: string): Generator
   const desired = desiredOf(onServer);
   const old = pods.filter((pod) => !pod.isUpdated).length;
   const updated = set.status?.updatedNumberScheduled ?? set.status?.updatedReplicas ?? 0;
-  const isStopped = set.spec?.replicas === 0;
-  const ready = isStopped ? 'Stopped' : `${readyOf(onServer)}/${desired} ready`;
+  const stopped = set.status?.replicas ? 'Stopping' : 'Stopped';
+  const ready = set.spec?.replicas === 0 ? stopped : `${readyOf(onServer)}/${desired} ready`;
   if (!text.includes(ready)) yield `"${text}" lacks "${ready}"`;
   if (isUpdating(onServer) && !text.includes(`${updated}/${desired} updated`))
     yield `"${text}" lacks "${updated}/${desired} updated"`;

@@ -20,7 +20,7 @@ function revision(number: number, options: Options = {}) {
   const variables = Object.entries(env).map(([name, value]) => ({ name, value }));
   const template = {
     metadata: { annotations },
-    spec: { containers: [{ name: 'main', image, env: variables }] },
+    spec: { containers: [{ name: 'main', image, env: variables.length > 0 ? variables : undefined }] },
   };
   return createItem(types.Revision, {
     metadata: {
@@ -54,6 +54,16 @@ test('shows old and new values, with the checksums of a chart last', () => {
     ['main: image db:1 → db:2', 'main: env[MODE].value slow → fast', 'annotations.checksum'],
     ['main: image db:1'],
   ]);
+});
+
+test('names each variable that comes or goes, with a new value unless that is a credential', () => {
+  const [removed, added] = linesOf(
+    revision(1),
+    revision(2, { env: { MODE: 'fast', TOKEN: 'abc123xyz' } }),
+    revision(3),
+  );
+  assert.deepEqual(added, ['main: env[MODE].value fast added', 'main: env[TOKEN].value added']);
+  assert.deepEqual(removed, ['main: env[MODE] removed', 'main: env[TOKEN] removed']);
 });
 
 test('masks credentials in values and in a change cause', () => {

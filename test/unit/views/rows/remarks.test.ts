@@ -129,6 +129,8 @@ test('a set says that it is stopped or on hold', () => {
     return show(set, set.replicas > 0 ? [pod('web-0', set, { created: WEEK })] : []).description;
   };
   assert.equal(textOf({ replicas: 0 }), 'Stopped');
+  const stopping = statefulSet({ ...written(100), spec: { replicas: 0 }, status: { replicas: 1 } });
+  assert.equal(show(stopping, [pod('web-0', stopping, { deleting: true })]).description, 'Stopping');
   assert.equal(
     textOf({ replicas: 0 }, { 'kubesets/stopped': 'replicas=3,generation=2,uid=u' }),
     'Stopped, had 3 pods',

@@ -1,3 +1,4 @@
+import { HELPER_PREFIX } from '../../src/domain/names.ts';
 import { volumesFolder } from './cleanUp.ts';
 import { realNodeName } from './nodes.ts';
 
@@ -27,6 +28,19 @@ const noCommands: Policy = {
   readsPods: true,
 };
 
+/** Back Up tries its temporary pod as a dry run, so this policy lets it refuse before it asks anything. */
+const noTemporaryPods = (hasRealNode: boolean): Policy => ({
+  name: 'simulated-volumes',
+  rule: { apiGroups: [''], resources: ['pods'], operations: ['CREATE'] },
+  expression: [
+    `!request.name.startsWith('${HELPER_PREFIX}')`,
+    ...(hasRealNode ? ['!object.spec.?nodeSelector.?simulated.hasValue()'] : []),
+  ].join(' || '),
+  message: hasRealNode
+    ? 'This workload runs on simulated nodes, which have no files.'
+    : 'The nodes are simulated, so they have no files. For real containers, start with --real-node.',
+});
+
 const policies: readonly Policy[] = [
   {
     name: 'simulated-ports',
@@ -53,9 +67,9 @@ const policies: readonly Policy[] = [
 ];
 
 /** Returns the ValidatingAdmissionPolicies that protect this machine, and their bindings. */
-export function hostPolicies(kubeletRefuses: boolean): readonly object[] {
+export function hostPolicies(kubeletRefuses: boolean, hasRealNode: boolean): readonly object[] {
   return policies
-    .concat(kubeletRefuses ? [] : noCommands)
+    .concat(kubeletRefuses ? [] : noCommands, noTemporaryPods(hasRealNode))
     .flatMap(({ name, rule, expression, message, readsPods }) => [
       {
         apiVersion,

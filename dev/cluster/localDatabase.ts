@@ -22,6 +22,7 @@ interface EnvVar {
 interface Container {
   readonly name: string;
   readonly image: string;
+  readonly command?: readonly string[];
   readonly args?: readonly string[];
   readonly env?: readonly EnvVar[];
   readonly ports?: readonly { readonly containerPort: number }[];
@@ -52,6 +53,9 @@ interface Pod {
 }
 
 const dataFolder = '/data/db';
+
+const noReplicaSet =
+  'This pod is simulated: its server ignores --replSet, and shares no data. For a real replica set, run npm start -- --real-node.';
 
 /**
  * Runs a real server for each simulated pod with the image `mongo`. The server is a local process that can be
@@ -130,6 +134,8 @@ export class LocalDatabases {
     await this.#keeper.kill(processName(key));
     const user = env['MONGO_INITDB_ROOT_USERNAME'];
     const log = new ContainerLog();
+    const { command = [], args = [] } = container;
+    if ([...command, ...args].some((word) => word.includes('--replSet'))) log.write(noReplicaSet);
     this.#logs.get(key)?.log.end();
     this.#logs.set(key, { podUid: uid, container: container.name, log });
     this.#keeper.start({

@@ -7,6 +7,12 @@ export const realNodeName = 'real-1';
 /** With the fake kubelet, simulated nodes have this label, so that a pod can avoid the real node. */
 export const simulatedLabel = { simulated: 'true' } as const;
 
+/**
+ * The memory of each simulated node when the cluster also has a real node. Databases request more (1Gi in the
+ * scaffolds), so they are scheduled on the real node. DaemonSet pods fit on all nodes.
+ */
+export const smallMemory = '768Mi';
+
 export interface Taint {
   readonly key: string;
   readonly value?: string;

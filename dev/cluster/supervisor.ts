@@ -20,7 +20,7 @@ import { Keeper } from './keeper.ts';
 import { kwokConfiguration, kwokDefinitions, kwokObject } from './kwok.ts';
 import type { LocalDatabases } from './localDatabase.ts';
 import { simulatedUsage } from './simulatedUsage.ts';
-import { isSettled, nodeObjects, simulatedLabel, type LiveNode } from './nodes.ts';
+import { isSettled, nodeObjects, simulatedLabel, type LiveNode, smallMemory } from './nodes.ts';
 import { Objects } from './objects.ts';
 import {
   createAuthority,
@@ -113,19 +113,13 @@ async function growLog(file: string): Promise<void> {
   setInterval(() => void write(), 1000).unref();
 }
 
-/**
- * The memory of each simulated node when the cluster also has a real node. Databases request more (1Gi in the
- * scaffolds), so they are scheduled on the real node. DaemonSet pods fit on all nodes.
- */
-const small = '768Mi';
-
 async function fill(cluster: Objects, folder: string, options: SupervisorOptions): Promise<void> {
   const apply = (objects: readonly object[]): Promise<void> => cluster.create('default', ...objects);
   await apply([
     ...kwokDefinitions(options.hostAccess),
-    ...(options.hostAccess ? [] : hostPolicies(options.kubeletRefuses)),
+    ...(options.hostAccess ? [] : hostPolicies(options.kubeletRefuses, options.realNode !== undefined)),
     ...nodeObjects(options.nodes, {
-      ...(options.realNode && { capacity: { memory: small } }),
+      ...(options.realNode && { capacity: { memory: smallMemory } }),
       ...(options.fakeKubelet && { labels: simulatedLabel }),
     }),
     {

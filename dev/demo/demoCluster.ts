@@ -9,7 +9,7 @@ import { startCluster } from '../cluster/cluster.ts';
 import { hasMongo } from '../cluster/mongo.ts';
 import { atEnd } from '../lib/endings.ts';
 import { clusterObstacle } from './requirements.ts';
-import { addShop } from './shop.ts';
+import { addRestart, addShop } from './shop.ts';
 
 export interface DemoCluster {
   /**
@@ -46,6 +46,7 @@ export async function startDemoCluster(temp: string, options: ClusterOptions): P
     const cluster = await startCluster({ ...options, databases, fakeKubelet: true, log });
     atEnd(() => cluster.stop());
     await addShop(cluster);
+    if (options.nodes !== 0) await addRestart(cluster);
     return cluster;
   };
   const ready = start().then(

@@ -86,10 +86,11 @@ function notice({ status }: Pod): ContainerLog {
   return log;
 }
 
-/** Returns the message of a kubelet. A simulated container never restarts. */
+/** Returns the message of a kubelet. */
 function whyNoLog({ metadata, status }: Pod, container: string, isPrevious: boolean): string | undefined {
   const subject = `container "${container}" in pod "${metadata.name}"`;
-  if (isPrevious) return `previous terminated ${subject} not found`;
+  const hasRestarted = status.containerStatuses?.some((one) => one.name === container && one.restartCount);
+  if (isPrevious && !hasRestarted) return `previous terminated ${subject} not found`;
   if (status.phase !== 'Pending') return undefined;
   const statuses = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
   const reason = statuses.find(({ name }) => name === container)?.state?.waiting?.reason;

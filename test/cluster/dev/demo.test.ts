@@ -7,15 +7,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, test } from 'node:test';
-import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
+import type { V1DaemonSet, V1PersistentVolumeClaim, V1Pod } from '@kubernetes/client-node';
 import { MongoClient } from 'mongodb';
 import { etcdSocket } from '../../../dev/cluster/etcd.ts';
 import { kwokObject } from '../../../dev/cluster/kwok.ts';
+import { smallMemory } from '../../../dev/cluster/nodes.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { startDemoCluster } from '../../../dev/demo/demoCluster.ts';
 import { brokenManifest } from '../../../dev/demo/shop.ts';
 import { untilPasses } from '../../../dev/lib/waiting.ts';
 import { fileRequests } from '../../../src/features/files/protocol.ts';
+import type { Json } from '../../../src/kube/api/types.ts';
+import { fluentd } from '../../../src/manifests/scaffold/fluentd.ts';
+import { previewObjects } from '../../../src/manifests/scaffold/scaffold.ts';
+import { planRequests } from '../../../src/operations/protocol.ts';
+import { parseAmount, sumRequests } from '../../../src/state/needs/requests.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
 import { isSetRow } from '../../../src/views/rows/rows.ts';
 import { present } from '../../../src/views/text/present.ts';
 import { testVolume } from '../../support/testVolume.ts';
@@ -103,6 +110,50 @@ test('the namespace shop has two healthy sets and two broken ones, and a manifes
   const input = (await readFile(brokenManifest, 'utf8')).replace('cpu: 16', 'cpu: 4');
   await cluster.must(['apply', '-f', '-'], { input });
   await untilRow('cache', /^2\/2 ready/);
+});
+
+test('a healthy set has one container that was killed for memory hours ago', async () => {
+  await untilRow('node-exporter', /^6\/6 ready/);
+  const restarts = (await cluster.list<Json<V1Pod>>('pods', 'shop')).flatMap(({ metadata, spec, status }) =>
+    (status?.containerStatuses ?? [])
+      .filter(({ restartCount }) => restartCount)
+      .map((own) => ({
+        ...own,
+        pod: metadata?.name ?? '',
+        limits: spec?.containers?.[0]?.resources?.limits,
+      })),
+  );
+  const lastState = { terminated: { reason: 'OOMKilled', exitCode: 137 } };
+  assert.equal(restarts.length, 1);
+  const [restart = assert.fail()] = restarts;
+  assert.partialDeepStrictEqual(restart, { ready: true, restartCount: 1, lastState });
+  assert.ok(restart.limits?.['memory']);
+  const finished = new Date(restart.lastState?.terminated?.finishedAt ?? 0).getTime();
+  assert.equal(Math.round((Date.now() - finished) / 3_600_000), 7);
+  assert.match(await cluster.must(['-n', 'shop', 'logs', '--previous', restart.pod]), /is simulated/);
+});
+
+test('Fluentd fits beside all pods of the shop on a node that --real-node has made small', async () => {
+  const [agent] = previewObjects(fluentd(), {})
+    .filter(({ kind }) => kind === 'DaemonSet')
+    .map((object) => (object.toJs() as Json<V1DaemonSet>).spec?.template);
+  const shop = await cluster.list<Json<V1Pod>>('pods', 'shop');
+  const isOfDaemonSet = ({ metadata }: Json<V1Pod>) => metadata?.ownerReferences?.[0]?.kind === 'DaemonSet';
+  const pods = [agent, shop.find(isOfDaemonSet), ...shop.filter((pod) => !isOfDaemonSet(pod))];
+  const requested = pods.reduce((sum, pod) => sum + sumRequests(pod?.spec ?? assert.fail(), 'memory'), 0);
+  assert.ok(requested <= parseAmount(smallMemory), `${requested / 2 ** 20}Mi`);
+});
+
+test('the first plan of a backup refuses, and names --real-node', async () => {
+  await untilRow('zookeeper', /^3\/3 ready/);
+  for (const name of ['zookeeper', 'db']) {
+    const sets = await worker.client.request(stateRequests.sets);
+    const set = sets.find((one) => one.name === name) ?? assert.fail();
+    const operation = { type: 'backUp', set, folder: '', image: 'busybox' } as const;
+    await assert.rejects(worker.client.request(planRequests.plan, { target: set, operation }), {
+      message: /simulated.*--real-node/,
+    });
+  }
 });
 
 test('a simulated pod says so in one line of its log, and when a port is forwarded', async () => {

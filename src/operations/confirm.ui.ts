@@ -184,17 +184,19 @@ const REFUSALS_FOR_EVERY_ANSWER = [
 ];
 
 /**
- * Plans sample answers to a question, so that a command that can't work says so before it asks.
+ * Plans sample answers to a question, so that a command that can't work says so before it asks. With
+ * `isAnyRefusalFinal`, no answer changes what the server is asked.
  * @throws UserError like {@link confirmPlan} for the first sample, if none of them can work
  */
 export async function assertPossible(
   deps: ConfirmDeps,
   target: ClusterRef,
   samples: readonly Operation[],
+  { isAnyRefusalFinal = false } = {},
 ): Promise<void> {
   const mayWork = (plan: Plan): boolean => {
     const refusal = findRefusal(plan);
-    if (refusal) return !REFUSALS_FOR_EVERY_ANSWER.includes(refusal.code);
+    if (refusal) return !isAnyRefusalFinal && !REFUSALS_FOR_EVERY_ANSWER.includes(refusal.code);
     return plan.steps.length > 0;
   };
   let firstResult;

@@ -32,7 +32,7 @@ export async function backUpSet(deps: Deps, arg?: unknown): Promise<void> {
   const set = await selectedSet(worker, arg, vscode.l10n.t('Back Up'), 'StatefulSet');
   const operationFor = (folder: string) =>
     ({ type: 'backUp', set, folder, image: settings.cluster.debugImage }) as const;
-  await assertPossible(deps, set, [operationFor('')]);
+  await assertPossible(deps, set, [operationFor('')], { isAnyRefusalFinal: true });
   const place = await pickFolder(deps, vscode.l10n.t('Back Up Here'));
   await deps.choices.setBackupPlace(place);
   const time = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
@@ -71,7 +71,7 @@ export async function restoreSet(deps: Deps, arg?: unknown): Promise<void> {
   const set = await selectedSet(worker, arg, vscode.l10n.t('Restore'), 'StatefulSet');
   const undoing = { type: 'undoRestore', set, image: settings.cluster.debugImage } as const;
   // Whatever rules out going back for this set, rather than for its marks, rules out any restore.
-  await assertPossible(deps, set, [undoing]);
+  await assertPossible(deps, set, [undoing], { isAnyRefusalFinal: true });
   const unfinished = await worker.request(fileRequests.unfinishedRestore, set);
   if (unfinished && (await wantsToGoBack(set, unfinished))) {
     const remark = await confirmCopy(deps, set, {

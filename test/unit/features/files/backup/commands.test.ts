@@ -4,7 +4,7 @@ import { fileRequests } from '../../../../../src/features/files/protocol.ts';
 import type { RunResult } from '../../../../../src/plans/plan.ts';
 import { fake, Uri } from '../../../../support/fakeVscode.ts';
 import { backingUp, database, fakeBackup, restoring } from '../../../operations/backup/support.ts';
-import { fakePlanner } from '../../../operations/support.ts';
+import { fakePlanner, risk } from '../../../operations/support.ts';
 import { db } from '../../../plans/fakeApi.ts';
 
 const { backUpSet, restoreSet } = await import('../../../../../src/features/files/backup/commands.ui.ts');
@@ -49,6 +49,14 @@ test("Back Up names no size that it doesn't know", async () => {
   fake.reset('/place');
   await assert.rejects(run(backUpSet, {}), { code: 'cancelled' });
   assert.match(fake.texts('dialog').join(), /(?<!hold about.*)Keep this window open\./);
+});
+
+test('Back Up refuses before it asks for a folder if admission rejects the stop', async () => {
+  const risks = [risk('refusal', 'rejected', 'A policy forbids scaling to 0.')];
+  const { services } = fakePlanner({ plan: () => ({ ...plans.backUp, risks }) });
+  const choices = { backupPlace: new Uri('/place'), setBackupPlace: () => assert.fail('It has asked') };
+  fake.reset('/place');
+  await assert.rejects(backUpSet({ ...services, choices } as never, node), /forbids scaling/);
 });
 
 test('Restore asks again without room, with a button that names the deletion', async () => {

@@ -35,7 +35,9 @@ export async function planRepair(snapshot: Snapshot, operation: OperationOf<'rep
   const hasBegun = repairSince(item.labels) !== undefined;
   const reason = hasBegun
     ? undefined
-    : (readyRefusal(pod) ?? unstoppableInit(pod, snapshot.date) ?? comingReplacement(snapshot, item));
+    : (readyRefusal(pod, snapshot.date) ??
+      unstoppableInit(pod, snapshot.date) ??
+      comingReplacement(snapshot, item));
   if (reason !== undefined) return refused('no-repair', reason);
 
   const check = { name: ephemeralName(pod, 'check', container), command: ['/bin/sh', '-c', 'sleep 0'] };

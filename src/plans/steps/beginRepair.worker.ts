@@ -1,4 +1,4 @@
-import type { V1Container, V1EphemeralContainer, V1Pod } from '@kubernetes/client-node';
+import type { V1Container, V1ContainerStatus, V1EphemeralContainer, V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { maskCredentials } from '../../base/mask.ts';
 import type { Api } from '../../kube/api/api.ts';
@@ -10,6 +10,7 @@ import {
   repairSince,
   STOPPED_IMAGE,
 } from '../../state/objects/repair.ts';
+import { time } from '../../state/objects/trim.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { conflictError, invalidError, missingError } from '../model/errors.ts';
 import type { StepObject } from '../model/refs.ts';
@@ -26,6 +27,11 @@ import { waitForKubelet } from './helpers/waitForKubelet.worker.ts';
 import type { BaseStep, StepHandler, StepRunner } from './stepHandler.ts';
 
 type Pod = Json<V1Pod>;
+
+/** A restarted container has recovered once it has outlasted its last run by this time (ms). */
+const RECOVERY_MS = 30_000;
+/** A longer run (ms) isn't waited for again. */
+const LONGEST_CRASHING_RUN_MS = 60_000;
 
 /** Stops a pod's containers, and starts a repair container. Safe to repeat after an interruption. */
 export interface BeginRepairStep extends BaseStep {
@@ -80,7 +86,10 @@ async function beginRepair(
     return hasPassed;
   });
 
-  await stopContainers(client, object, signal);
+  await waitForKubelet(object, runner, report, {
+    text: l10n.t('Checking whether {0} stays ready', object.name),
+    isDone: () => stopContainers(client, object, signal),
+  });
   await until(l10n.t('Waiting for {0} to stop', object.name), (pod) => {
     assertCannotRestart(pod);
     return runningContainers(pod).length === 0;
@@ -106,22 +115,43 @@ async function addOnce(
 }
 
 /** Refuses a ready pod, which would stay in its Services and its disruption budget while it stops. */
-export function readyRefusal({ metadata, status }: Pod): string | undefined {
-  const isReady = status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
-  if (!isReady || repairSince(metadata?.labels) !== undefined) return undefined;
-  return l10n.t("Pod {0} is ready. Repair Pod is only for pods that aren't ready.", metadata?.name ?? '');
+export function readyRefusal(pod: Pod, now: number): string | undefined {
+  if (!isServing(pod) || pod.status?.containerStatuses?.some((one) => mayBeCrashing(one, now)))
+    return undefined;
+  return l10n.t("Pod {0} is ready. Repair Pod is only for pods that aren't ready.", pod.metadata?.name ?? '');
 }
 
-async function stopContainers(api: Api, object: StepObject, signal: AbortSignal | undefined): Promise<void> {
+function isServing({ metadata, status }: Pod): boolean {
+  const isReady = status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+  return isReady && repairSince(metadata?.labels) === undefined;
+}
+
+/** Without a probe, a container is ready between its crashes. Its pod also stays Ready briefly after an exit. */
+function mayBeCrashing({ state, lastState, restartCount }: Json<V1ContainerStatus>, now: number): boolean {
+  const { startedAt, finishedAt } = state?.terminated ?? lastState?.terminated ?? {};
+  if (!state?.running) return now < (time(finishedAt) ?? -Infinity) + RECOVERY_MS;
+  const lastRun = (time(finishedAt) ?? 0) - (time(startedAt) ?? 0);
+  const trial = RECOVERY_MS + (lastRun <= LONGEST_CRASHING_RUN_MS ? lastRun : 0);
+  return Boolean(restartCount) && now < (time(state.running.startedAt) ?? 0) + trial;
+}
+
+/** Returns false, and changes nothing, while the pod is ready for what may be only a moment. */
+async function stopContainers(
+  api: Api,
+  object: StepObject,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
   const options = { signal, isStrategic: true, readsAll: true };
   const stopped = await patchSame(api, object, (pod) => stoppingPatch(pod, api.clock.date()), options);
   if (stopped) assertCannotRestart(stopped);
+  return stopped !== undefined;
 }
 
 /** Replaces all images, even those of completed init containers, which run again after a node reboot. */
-function stoppingPatch(pod: Pod, now: number): object {
-  const message = readyRefusal(pod);
+function stoppingPatch(pod: Pod, now: number): object | undefined {
+  const message = readyRefusal(pod, now);
   if (message) throw conflictError(message, l10n.t('Nothing was stopped.'));
+  if (isServing(pod)) return undefined;
   const since = repairSince(pod.metadata?.labels) ?? now;
   const images = realContainers(pod).map(({ name = '', image }) => [imageAnnotation(name), image] as const);
   const stop = (containers?: readonly Json<V1Container>[]) =>

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { merged } from '../../../../src/plans/model/mergePatch.ts';
-import { beginRepairHandler } from '../../../../src/plans/steps/beginRepair.worker.ts';
+import { beginRepairHandler, readyRefusal } from '../../../../src/plans/steps/beginRepair.worker.ts';
 import { STOPPED_IMAGE } from '../../../../src/state/objects/repair.ts';
 import { apiWithSet, type FakeApi, readiness, ref } from '../fakeApi.ts';
 
@@ -36,6 +36,39 @@ test('stops nothing if no shell can start', async () => {
 test("doesn't stop a pod that has become ready", async () => {
   const api = apiAfterCheck(0);
   api.beforeFirst('PATCH', () => api.put('Pod', 'db-1', readiness(true)));
+  await assert.rejects(repair(api), /Pod db-1 is ready/);
+  assert.deepEqual(api.writes, []);
+});
+
+/** Returns a server whose pod db-1 is Ready, although its container has just restarted or exited. */
+function apiAfterRestart(hasExited = false): FakeApi {
+  const api = apiAfterCheck(0);
+  const now = new Date(api.clock.date()).toISOString();
+  const state = hasExited ? { terminated: { finishedAt: now } } : { running: { startedAt: now } };
+  api.put('Pod', 'db-1', readiness(true), {
+    status: { containerStatuses: [{ name: 'main', restartCount: 3, state }] },
+  });
+  return api;
+}
+
+for (const hasExited of [false, true])
+  test(`waits for a pod that is ready for a moment after ${hasExited ? 'an exit' : 'a restart'}`, async () => {
+    const api = apiAfterRestart(hasExited);
+    assert.equal(readyRefusal(api.get('Pod', 'db-1') as never, api.clock.date()), undefined);
+    let isReady = true;
+    api.onRequest = ({ method }) => assert.ok(!isReady || method !== 'PATCH');
+    await repair(api, () => {
+      if (!isReady || api.clock.now() < 5_000) return;
+      isReady = false;
+      api.put('Pod', 'db-1', readiness(false), mainIs({ terminated: {} }));
+    });
+    assert.partialDeepStrictEqual(api.get('Pod', 'db-1'), {
+      spec: { containers: [{ image: STOPPED_IMAGE }] },
+    });
+  });
+
+test("doesn't stop a pod that stays ready after its restart", async () => {
+  const api = apiAfterRestart();
   await assert.rejects(repair(api), /Pod db-1 is ready/);
   assert.deepEqual(api.writes, []);
 });

@@ -1,6 +1,8 @@
 import * as vscode from 'vscode';
 import { hasCode } from '../../base/errors.ts';
 import { nano, parseQuantity } from '../../domain/quantity.ts';
+import { claimBase, parseOrdinal } from '../../domain/names.ts';
+import { parseAmount } from '../../state/needs/requests.ts';
 import { isManifestSelection } from '../../host/contributions.ts';
 import { notify } from '../../host/notify.ts';
 import { selectedSet } from '../../host/pickers.ts';
@@ -10,7 +12,7 @@ import { invalidError } from '../../plans/model/errors.ts';
 import type { ClaimTemplate } from '../../state/objects/objects.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { isMember } from '../../views/rows/rows.ts';
+import { isMember, type Row } from '../../views/rows/rows.ts';
 import { assertPossible, type ConfirmDeps } from '../confirm.ui.ts';
 import type { Operation } from '../operation.ts';
 import { planRequests } from '../protocol.ts';
@@ -44,7 +46,7 @@ export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<vo
       "New size of each volume. Currently: {0}. You can't reduce it later. The StatefulSet is re-created without its pods.",
       template.storage,
     ),
-    value: growth?.size ?? template.storage,
+    value: growth?.size ?? proposedSize(template.storage, knownBytes(row, set, template)),
     validate: (value) => sizeProblem(value.trim(), template.storage),
   });
   const size = text.trim();
@@ -81,6 +83,22 @@ export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<vo
     }
     throw error;
   }
+}
+
+/** Returns the size of the row's own or full volume, or 0. A claim can be larger than its template. */
+function knownBytes(row: Row | undefined, set: SetRef, template: ClaimTemplate): number {
+  const isOfTemplate = (claim: string) =>
+    parseOrdinal(claimBase(template.name, set.name), claim) !== undefined;
+  if (row?.type === 'claim') return isOfTemplate(row.name) ? parseAmount(row.size) : 0;
+  const volume = row && 'fullVolume' in row ? row.fullVolume : undefined;
+  return volume && isOfTemplate(volume.claim) ? volume.bytes.total : 0;
+}
+
+/** Proposes half as much again, rounded up to the unit of the template. */
+function proposedSize(current: string, volumeBytes: number): string {
+  const [unit = ''] = /[kKMGTP]i?$/.exec(current) ?? [];
+  const bytes = Math.max(parseAmount(current), volumeBytes);
+  return `${Math.ceil((1.5 * bytes) / parseAmount(`1${unit}`))}${unit}`;
 }
 
 /** Accepts the current size, because some claims may still be smaller. */

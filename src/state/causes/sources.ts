@@ -16,6 +16,8 @@ export interface PodSources extends NetworkSources {
   podEvidenceOf?(uid: string): PodEvidence | undefined;
   /** Returns the events about evicted pods in a namespace, if they were read. */
   evictionsLike?(pod: Pod['meta']): readonly Warning[];
+  /** See `RejectedPods.of`. */
+  rejectedPod?(setUid: string, member: string): Pod | undefined;
 }
 
 /**

@@ -258,5 +258,6 @@ function withOutputs(store: StoreView, outputOf: (pod: Pod) => PodOutput): Store
     historyOf: store.historyOf.bind(store),
     currentHashesOf: store.currentHashesOf.bind(store),
     evictionsLike: store.evictionsLike.bind(store),
+    rejectedPod: store.rejectedPod.bind(store),
   } satisfies Record<keyof StoreView, unknown> & StoreView;
 }

@@ -36,6 +36,7 @@ function readAll(view: StoreView): Record<keyof StoreView, unknown> {
     historyOf: view.historyOf('db'),
     currentHashesOf: view.currentHashesOf('db'),
     evictionsLike: view.evictionsLike(pod.meta),
+    rejectedPod: view.rejectedPod(pod.meta.owner?.uid ?? '', pod.meta.name),
   };
 }
 

@@ -6,6 +6,7 @@ import { claimBase, compareNames, parsePodName } from '../../domain/names.ts';
 import type { Delta } from '../../kube/api/types.ts';
 import { currentHashes } from '../members/currentHashes.ts';
 import { isNodeReady, isNodeUnreachable, nodeChangedAt } from '../members/podState.ts';
+import { RejectedPods } from '../members/rejectedPods.ts';
 import { detectDeparture } from '../objects/departure.ts';
 import { networkFault } from '../objects/network.ts';
 import type { Claim, DaemonSet, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
@@ -56,6 +57,7 @@ export class Store implements StoreView, Disposable {
   readonly #currentHashes = new Map<string, readonly string[]>();
   /** By namespace and {@link nameStem}. */
   readonly #evictions = new Map<string, ReadonlyMap<string, readonly Warning[]>>();
+  readonly #rejectedPods = new RejectedPods();
   readonly #changed = new Emitter<StoreChange>();
   #sortedNodes: readonly Node[] | undefined;
   #nodesKnown = false;
@@ -192,6 +194,10 @@ export class Store implements StoreView, Disposable {
   /** Returns the evictions of pods whose names differ from this one's at most in the random suffix. */
   evictionsLike({ namespace, name }: Pod['meta']): readonly Warning[] {
     return this.#evictions.get(namespace)?.get(nameStem(name)) ?? NO_WARNINGS;
+  }
+
+  rejectedPod(setUid: string, member: string): Pod | undefined {
+    return this.#rejectedPods.of(setUid, member);
   }
 
   #replaceWarnings(involved: string, warnings: readonly Warning[]): void {
@@ -361,6 +367,7 @@ export class Store implements StoreView, Disposable {
     this.#index('delete', old);
     this.#vacancies.delete(uid);
     this.#histories.delete(uid);
+    this.#rejectedPods.forget(uid);
     if (old.kind !== 'Pod') return;
     this.#podEvidence.delete(uid);
     touched.gone.push(old);
@@ -391,6 +398,7 @@ export class Store implements StoreView, Disposable {
           this.#unreadyByNode[action](object.targetNode, object);
         for (const claim of ownClaims(object)) this.#podsByClaim[action](`${namespace}/${claim}`, object);
         if (action === 'add') this.#fillVacancy(object);
+        if (action === 'add') this.#rejectedPods.see(object);
         break;
       case 'Node':
         update(this.#nodes, name, object);

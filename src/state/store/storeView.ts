@@ -36,4 +36,6 @@ export interface StoreView extends ClusterRef {
   /** Returns the result of `currentHashes`. It is cached until the set, its pods or its history change. */
   currentHashesOf(setUid: string): readonly string[];
   evictionsLike(pod: Pod['meta']): readonly Warning[];
+  /** See `RejectedPods.of`. */
+  rejectedPod(setUid: string, member: string): Pod | undefined;
 }

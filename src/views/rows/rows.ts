@@ -84,6 +84,8 @@ export interface IncidentRow extends RowBase {
 export interface UnreadyMember {
   /** Set if the reason names the member's node, or counts all nodes that have it. */
   readonly namesNodes?: true;
+  /** Such as `On 4 nodes`. Set if a DaemonSet has this cause on several nodes. */
+  readonly where?: string;
   /** The name of the pod. For a DaemonSet, the name of the pod's node, or else a number of pods. */
   readonly member: string;
   /** False while the pod is being created, started or replaced. */
@@ -124,6 +126,8 @@ export interface WholeSetFacts {
   readonly comparesRevisionsOf?: number;
   /** Set if the unready pod keeps an old template, and the new one changes what its cause is about. */
   readonly mayBeCorrected?: true;
+  /** The setting that the cause is about, if the revisions prove that the new template has introduced it. */
+  readonly introduced?: string;
 }
 
 interface SetRowBase extends WorkloadRow, WholeSetFacts {

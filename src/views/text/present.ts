@@ -348,7 +348,7 @@ function optionalText(reason: SetRow['note']): string {
 }
 
 function memberName(problem: UnreadyMember | undefined): string | undefined {
-  return problem?.namesNodes ? undefined : problem?.member;
+  return problem?.namesNodes ? undefined : (problem?.where ?? problem?.member);
 }
 
 function oldPodText(problem: UnreadyMember | undefined): string {

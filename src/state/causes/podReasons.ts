@@ -9,9 +9,11 @@ import {
   isSettling,
   isUnhealthy,
   nodeChangedAt,
+  podFailure,
   readySince,
   type StateFacts,
 } from '../members/podState.ts';
+import { memberKey } from '../members/rejectedPods.ts';
 import { isDeparture, isNetworkTaint, isOutage } from '../needs/placement.ts';
 import { detectDeparture } from '../objects/departure.ts';
 import { networkFault } from '../objects/network.ts';
@@ -65,10 +67,19 @@ export function explainPod(
 ): StateFacts {
   try {
     const facts = analyzePod(pod, set?.minReadySeconds ?? 0, sources, now, exclusions);
-    return withSpecSituation(pod, set?.generatedSecret, withOwnSituation(pod, facts, sources));
+    const own = withOwnSituation(pod, withRejection(pod, facts, sources), sources);
+    return withSpecSituation(pod, set?.generatedSecret, own);
   } catch (error) {
     return { state: 'notReady', reasons: [failedAnalysis(error)] };
   }
+}
+
+/** A controller replaces a pod that the kubelet has rejected, and the next one will be rejected, too. */
+function withRejection(pod: Pod, facts: StateFacts, sources: PodSources): StateFacts {
+  if (facts.state === 'ready') return facts;
+  const rejected = sources.rejectedPod?.(pod.meta.owner?.uid ?? '', memberKey(pod));
+  if (rejected?.revision !== pod.revision || isProblem(facts)) return facts;
+  return { state: facts.state, reasons: [podFailure(rejected)] };
 }
 
 function analyzePod(
@@ -384,6 +395,18 @@ export function needsEvidence({ state, reasons }: StateFacts): boolean {
   if (state === 'starting' || state === 'notReady' || isSettling(facts)) return !isAvailable(facts);
   if (state === 'failing') return reasons.some(({ type }) => type === 'container');
   return state === 'pending' || reasons.some(({ type }) => type === 'found' || type === 'event');
+}
+
+/**
+ * Returns the evidence about a member that any window would read now. The store also keeps evidence from a
+ * pod's earlier states, which a new window lacks.
+ */
+export function currentEvidence(
+  member: StateFacts & { readonly pod?: Pod },
+  sources: Pick<PodSources, 'podEvidenceOf'>,
+): PodEvidence | undefined {
+  const isCurrent = needsEvidence(member) && !isNodeFailure(member);
+  return member.pod && isCurrent ? sources.podEvidenceOf?.(member.pod.meta.uid) : undefined;
 }
 
 function nodeReasons(pod: Pod, sources: PodSources): readonly Reason[] {

@@ -95,9 +95,13 @@ function mountSituation(reason: Reason, { checks }: PodEvidence): Situation | un
 }
 
 /** Adds the situation to the root cause of each pod of a StatefulSet that has been investigated. */
-export function withSituations<M extends Peer>(members: readonly M[], sources: PodSources): readonly M[] {
-  const isInvestigated = ({ pod, reasons }: M): boolean =>
-    reasons.length > 0 && sources.podEvidenceOf?.(pod?.meta.uid ?? '') !== undefined;
+export function withSituations<M extends Peer>(
+  members: readonly M[],
+  sources: PodSources,
+  evidenceOf: (member: M) => PodEvidence | undefined,
+): readonly M[] {
+  const isInvestigated = (member: M): boolean =>
+    member.reasons.length > 0 && evidenceOf(member) !== undefined;
   if (!members.some(isInvestigated)) return members;
   const down = members
     .filter(isDown)

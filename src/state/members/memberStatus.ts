@@ -6,7 +6,7 @@ import { latestReason, type PodSources } from '../causes/sources.ts';
 import type { Pod, SetObject } from '../objects/objects.ts';
 import type { Vacancy } from '../objects/podEvidence.ts';
 import { isTrue } from '../objects/podStatus.ts';
-import { isSettling, type StateFacts } from './podState.ts';
+import { isSettling, podFailure, type StateFacts } from './podState.ts';
 
 export interface MemberStatus extends StateFacts {
   readonly pod?: Pod;
@@ -38,8 +38,10 @@ export function missingPod(
   sources: MemberSources,
   known: readonly Reason[] = [],
 ): StateFacts {
-  const reasons = [...known, ...creationFailure(set, member, sources)];
+  const rejected = sources.rejectedPod?.(set.meta.uid, member);
+  const reasons = [...known, ...creationFailure(set, member, sources, rejected !== undefined)];
   if (reasons.length === 0) reasons.push(...vacancyReasons(member, sources));
+  if (rejected) reasons.push(podFailure(rejected));
   if (set.generation > set.status.observedGeneration) reasons.push({ type: 'notObserved' });
   return { state: 'missing', reasons };
 }
@@ -48,8 +50,16 @@ export function missingPod(
  * Prefers an event about this member. An event about another one also counts, because the controller stops at
  * the first failure. Such an event is ignored if a pod has been created since.
  */
-function creationFailure(set: SetObject, member: string, sources: MemberSources): readonly Reason[] {
-  const warnings = sources.warningsOf(set.meta.uid);
+function creationFailure(
+  set: SetObject,
+  member: string,
+  sources: MemberSources,
+  isRejected: boolean,
+): readonly Reason[] {
+  // FailedDaemonPod says less than the rejected pod itself.
+  const warnings = sources
+    .warningsOf(set.meta.uid)
+    .filter(({ reason }) => !isRejected || reason === 'FailedCreate');
   // The message of FailedDaemonPod contains the node's name.
   const mention = set.kind === 'DaemonSet' ? ` on node ${member},` : ` Pod ${member} in StatefulSet `;
   const own = latestReason(warnings, ({ message }) => message.includes(mention));

@@ -1,6 +1,6 @@
 import { addTo } from '../../base/multiMap.ts';
 import { claimBase, parseOrdinal, podName } from '../../domain/names.ts';
-import { explainPod } from '../causes/podReasons.ts';
+import { currentEvidence, explainPod } from '../causes/podReasons.ts';
 import type { Reason } from '../causes/reason.ts';
 import { withSituations } from '../causes/situation.ts';
 import { deadlockReason } from '../causes/waitReasons.ts';
@@ -66,7 +66,8 @@ export function ordinalMembers(set: StatefulSet, sources: OrdinalSources, now: n
       pod,
       ...explainPod(pod, set, sources, now),
     }));
-  return { ordinals: withSituations(inRange, sources), leftovers, retained: retained(set, sources) };
+  const ordinals = withSituations(inRange, sources, (member) => currentEvidence(member, sources));
+  return { ordinals, leftovers, retained: retained(set, sources) };
 }
 
 /** The pod for which the controller waits before it creates another one. */

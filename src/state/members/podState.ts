@@ -84,7 +84,7 @@ export function readySince(pod: Pod): number | undefined {
   return pod.conditions.find((c) => c.type === 'Ready' && c.status === 'True')?.since;
 }
 
-function podFailure(pod: Pod): Reason {
+export function podFailure(pod: Pod): Reason {
   const reason = pod.reason ?? podStatus(pod).status;
   return { type: 'failed', reason, ...(pod.message ? { message: pod.message } : {}) };
 }

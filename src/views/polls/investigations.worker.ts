@@ -53,7 +53,7 @@ function findSuspectsInSet(row: SetRow): readonly Suspect[] {
   const { state, reason, podUid, member, isProblem, others = [] } = row.unready;
   const more = others.map((uid) => ({ uid, delay: STARTING_DELAY_MS }));
   if (podUid === undefined) {
-    const isUnexplained = !reason || reason.type === 'found' || reason.type === 'notObserved';
+    const isUnexplained = !reason || ['found', 'notObserved', 'failed'].includes(reason.type);
     return isUnexplained ? [{ uid: row.set.uid, member, delay: MISSING_DELAY_MS }, ...more] : more;
   }
   if (!needsEvidence({ state, reasons: reason ? [reason] : [] })) return more;

@@ -6,6 +6,7 @@ import type { PodEvidence } from '../../../../src/state/objects/podEvidence.ts';
 import { changedFields } from '../../../../src/state/objects/templateChange.ts';
 import type { Store } from '../../../../src/state/store/store.ts';
 import { explainSet } from '../../../../src/views/rows/explanations.ts';
+import { everyMemberRow } from '../../../../src/views/rows/memberRows.ts';
 import { rowSeverity } from '../../../../src/views/rows/rowCause.ts';
 import { setRow } from '../../../../src/views/rows/setRows.ts';
 import {
@@ -320,4 +321,22 @@ describe('the summary', () => {
     assert.deepEqual(remedy('Starting'), [undefined, undefined]);
     assert.deepEqual(remedy('ERROR parsing /etc/a.yaml: line 3'), ['configuration', undefined]);
   });
+});
+
+test("the rows of a failed node don't depend on an earlier investigation", () => {
+  const set = statefulSet({ spec: { replicas: 4, podManagementPolicy: 'Parallel' } });
+  const pods = [
+    pod('web-0', set, { node: 'n2' }),
+    pod('web-1', set, { node: 'n2', ...unready }),
+    pod('web-2', set, { node: 'n2', deleting: true }),
+    pod('web-3', set),
+  ];
+  const rows = (evidence?: PodEvidence) => {
+    const nodes = [node('n1'), node('n2', { ready: false })];
+    const sources = rowSources({ statefulsets: [set], pods, nodes });
+    for (const { meta } of evidence ? pods : []) (sources.view as Store).setWarnings(meta.uid, [], evidence);
+    return [setRow(set, sources), ...everyMemberRow(set, sources)];
+  };
+  assert.deepEqual(rows({}), rows());
+  assert.deepEqual(rows({ hasReplacedReadyPod: true }), rows());
 });

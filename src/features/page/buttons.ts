@@ -11,8 +11,6 @@ const HEADER_BUTTONS = {
   editWorkload: 'edit',
   scaleSet: 'arrow-both',
   restartSet: 'sync',
-  backUpSet: 'archive',
-  restoreSet: 'history',
   uncordon: 'unlock',
   drain: 'sign-out',
   previewDrain: 'eye',
@@ -36,7 +34,8 @@ export function pageButtons(
   };
   const hasNoRemedy = rowCause(row)?.hasNoRemedy === true;
   const remedies = offered
-    .flatMap((name) => /^remedy:(\w+)$/.exec(name)?.[1] ?? (isNextStep(name, row) ? name : []))
+    .flatMap((name) => /^remedy:(\w+)$/.exec(name)?.[1] ?? [])
+    .concat(offered.filter((name) => isNextStep(name, row)))
     // The banner shows the end of that log, and getting help comes first.
     .filter((name) => !(hasNoRemedy && name === 'showPreviousLog'));
   const tools = Object.entries(buttonsOf(row)).filter(
@@ -57,7 +56,7 @@ function buttonsOf(row: Row): Readonly<Record<string, string>> {
 /** Returns whether the page offers a command as the next step, although it is no remedy in the tree. */
 function isNextStep(command: string, row: Row): boolean {
   if (row.type === 'node') return command === 'uncordon' && row.ready && !row.reason;
-  // Instead of growing a full volume, users can free some space.
+  // The files show what fills a volume.
   if (command === 'browseFiles') return pageCause(row)?.command === 'growVolumes';
   return command === 'restartSet' && isSetRow(row) && !rowCause(row) && pendingUpdate(row) !== undefined;
 }

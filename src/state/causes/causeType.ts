@@ -119,3 +119,14 @@ export const noRemedy = (): undefined => undefined;
 export function bringBack(peer: string): string {
   return l10n.t('Bring {0} back first. This pod may only be waiting for it.', peer);
 }
+
+/** Returns the advice for a full volume. `fixedClass` is its storage class, if that doesn't let it grow. */
+export function makeRoom(fixedClass?: string): string {
+  const step = fixedClass
+    ? l10n.t(
+        "Free space with the program's own tools: storage class {0} doesn't let volumes grow.",
+        fixedClass,
+      )
+    : l10n.t("Grow the volume, or free space with the program's own tools.");
+  return `${step} ${l10n.t("Never delete a database's own files, such as its write-ahead log.")}`;
+}

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { anyOf } from '../../../base/patterns.ts';
-import { defineCause, from, type Stage, wait } from '../causeType.ts';
+import { defineCause, from, makeRoom, type Stage, wait } from '../causeType.ts';
 
 function editVolume({ volume }: { readonly volume: string }) {
   return { kind: 'PersistentVolume', name: volume, verb: 'edit persistentvolume', args: [volume] };
@@ -152,10 +152,7 @@ export const claims = {
       of === 'inodes'
         ? l10n.t('Volume uses {0}% of its inodes: {1}', percent, claim)
         : l10n.t('Volume {0}% full: {1}', percent, claim),
-    remedy: ({ of }) =>
-      of === 'inodes'
-        ? l10n.t("Each file needs an inode. Grow the volume, or delete files that the program doesn't need.")
-        : l10n.t("Grow the volume, or delete files that the program doesn't need, such as old backups."),
+    remedy: () => makeRoom(),
     command: 'growVolumes',
   }),
   'volume-lost': defineCause<{ claim?: string }>({

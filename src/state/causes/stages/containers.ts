@@ -3,6 +3,7 @@ import { anyOf, inSequence, namedGroup } from '../../../base/patterns.ts';
 import {
   bringBack,
   defineCause,
+  makeRoom,
   from,
   noRemedy,
   type Situation,
@@ -289,8 +290,7 @@ export const containers = {
       ),
     ),
     summary: () => l10n.t('No space left on device'),
-    remedy: () =>
-      l10n.t("Grow the volume, or delete files that the program doesn't need, such as old backups."),
+    remedy: () => makeRoom(),
     command: 'growVolumes',
   },
   'port-denied': defineCause<{ port: string }>({

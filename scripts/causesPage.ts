@@ -112,8 +112,11 @@ workload with a problem, the page links to it. If another object is at fault, su
 
 [Known failures](#known-failures-of-programs) are searched in all these lines and in the output of probes, before one line is chosen.
 _Roll Back_ is advised only if an older revision has a ready pod, or if events show that the controller has just replaced a ready one.
+If the revisions prove that the new template has introduced the setting that a cause is about, the evidence names it: an image, a missing object or key, a higher request,
+a lower memory limit, a rule for nodes, a command, a probe's check, a sysctl, or a host's path or port. A crash isn't traced to a setting.
 
-A workload shows each cause of up to five of its pods once. A failed node comes first.
+A workload shows each cause of up to five of its pods once. A failed node comes first. A DaemonSet counts the nodes that have its first cause,
+with "at least" if only the logs or events of further pods could tell. If a kubelet rejects a pod, that cause stays until it admits one, or the template changes.
 
 ## Advice
 
@@ -125,7 +128,7 @@ If they bear on a failure, the evidence adds these facts: the claim is older tha
 one node; the failure began with a change of the template.
 
 If a probe fails while the log ends with an error, that error is the cause. If the template is already corrected, the cause names the old pod or the
-unbound claim that still has the setting.
+unbound claim that still has the setting, and the next step is to replace it.
 
 A new pod that hasn't crashed is progressing for its first five minutes, whatever its log says. An error in the log is quoted, and its remedy applies only
 if the pod doesn't become ready. A probe that is wrong, or whose output is a known failure, is a problem sooner.

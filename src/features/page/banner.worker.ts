@@ -31,13 +31,13 @@ export function withOthers(first: PageProblem, others: readonly PageProblem[]): 
 }
 
 export function explainedProblem(
-  { cause, podUid = '', circumstances, logs, responsibleObject, related }: Explanation,
+  { cause, podUid = '', where, circumstances, logs, responsibleObject, related }: Explanation,
   { isOfPod }: { readonly isOfPod: boolean },
   from: PageSources,
 ): PageProblem {
   const pod = isOfPod ? from.sources.view.pod(podUid) : undefined;
   const { error, decisive } = endedLog(cause, pod, from) ?? {};
-  const problem = describeProblem(cause, pod, from);
+  const problem = describeProblem(cause, pod, from, where);
   const isQuoted = (line: string | undefined) =>
     line && `${problem.summary} ${problem.evidence}`.includes(line);
   const isSummarized = cause.code === 'crash' || [error, decisive].some(isQuoted);
@@ -64,8 +64,13 @@ export function pageLog({ label, lines, decisive }: QuotedLog, isSummarized = fa
   };
 }
 
-/** Describes a cause. `pod` has it, unless it is about the whole set. */
-export function describeProblem(cause: Cause, pod: Pod | undefined, from: PageSources): PageProblem {
+/** Describes a cause. `pod` has it, unless it is about the whole set. `where` takes the place of its name. */
+export function describeProblem(
+  cause: Cause,
+  pod: Pod | undefined,
+  from: PageSources,
+  where?: string,
+): PageProblem {
   const { sources } = from;
   const { view, now } = sources;
   const own = view.node(pod?.targetNode ?? '');
@@ -78,10 +83,15 @@ export function describeProblem(cause: Cause, pod: Pod | undefined, from: PageSo
     const shown = (isOutage && nodeCause(node, nodeRow(node, sources))) || cause;
     return { ...causeTexts(shown), ...describeSince(since, now), node: node.meta.name };
   }
-  if (!pod || since === undefined) return causeTexts(cause);
+  if (!pod || since === undefined)
+    return where
+      ? { ...causeTexts({ ...cause, evidence: withoutMember(cause, where) }), since: where }
+      : causeTexts(cause);
   const exited = isExitKnown(cause, pod, from) ? blamedContainer(cause, pod) : undefined;
-  const evidence = exited ? '' : withoutMember(cause, pod);
-  return { ...causeTexts({ ...cause, evidence }), ...describeSince(since, now, podText(cause, pod, exited)) };
+  const member = where ?? memberLabel(memberOf(pod));
+  const evidence = exited ? '' : withoutMember(cause, member);
+  const text = podText(cause, pod, member, exited);
+  return { ...causeTexts({ ...cause, evidence }), ...describeSince(since, now, text) };
 }
 
 function endedLog({ object }: Cause, pod: Pod | undefined, { sources }: PageSources): LogTail | undefined {
@@ -100,8 +110,8 @@ function isExitKnown(cause: Cause, pod: Pod, from: PageSources): boolean {
 }
 
 /** The line above the evidence names the member. */
-function withoutMember({ evidence }: Cause, pod: Pod): string {
-  const prefix = `${memberLabel(memberOf(pod))}: `;
+function withoutMember({ evidence }: Cause, member: string): string {
+  const prefix = `${member}: `;
   return evidence.startsWith(prefix) ? evidence.slice(prefix.length) : evidence;
 }
 
@@ -110,12 +120,11 @@ function blamedContainer({ object }: Cause, pod: Pod): ContainerFacts | undefine
 }
 
 /** `exited` is the container whose exit has no line of evidence. */
-function podText({ summary }: Cause, pod: Pod, exited: ContainerFacts | undefined): string {
+function podText({ summary }: Cause, pod: Pod, member: string, exited: ContainerFacts | undefined): string {
   const restarts = pod.containers.reduce((sum, { restarts }) => sum + restarts, 0);
   const code = exited && l10n.t('exit code {0}', exited.exitCode ?? exited.lastExitCode ?? 0);
-  const member = memberLabel(memberOf(pod));
   return join(
-    wholeWord(member, '.-').test(summary) ? '' : member,
+    wholeWord(member.toLowerCase(), '.-').test(summary.toLowerCase()) ? '' : member,
     // The summary names an init container.
     exited && !exited.init && pod.containers.length > 1 ? l10n.t('container {0}', exited.name) : '',
     code && !summary.toLowerCase().includes(code) ? code : '',

@@ -1,3 +1,6 @@
+import type { V1PodSpec, V1StatefulSet } from '@kubernetes/client-node';
+import type { Json } from '../../kube/api/types.ts';
+import { introducedSettings } from '../causes/introducedSettings.ts';
 import { ifForbidden, withRemedy } from '../../base/errors.ts';
 import type { TypedClients } from '../../kube/api/typedClients.ts';
 import { LIMITS } from '../causes/limits.ts';
@@ -56,14 +59,20 @@ export async function investigateHistory(reads: Reads, set: SetObject): Promise<
     const at = Math.max(created ?? 0, ...writes);
     return { number: revision, at, isReused: at > (created ?? at) };
   });
-  const [last, before] = own.toSorted((a, b) => b.revision - a.revision);
+  const newestFirst = own.toSorted((a, b) => b.revision - a.revision);
+  const [last, before] = newestFirst;
   const lastChange = last && before ? changedFields(before.data, last.data) : [];
-  const changesSince = own.map(({ metadata, data }) => ({
+  const changesSince = newestFirst.map(({ metadata, data }) => ({
     name: metadata?.name ?? '',
     fields: changedFields(data, last?.data).filter((field) => !field.endsWith(RESTARTED_AT)),
+    introduced: introducedSettings(podSpecIn(data), podSpecIn(last?.data)),
   }));
   const hash = last?.metadata?.labels?.['controller-revision-hash'];
   store.setHistory(set, { generation, hash, revisions, lastChange, changesSince });
+}
+
+function podSpecIn(revisionData: unknown): Json<V1PodSpec> {
+  return (revisionData as Json<V1StatefulSet> | undefined)?.spec?.template?.spec ?? {};
 }
 
 /** With OrderedReady, the controller deletes an outdated pod only while all pods are ready. */

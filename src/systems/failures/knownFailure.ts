@@ -13,6 +13,8 @@ export interface Situation {
   readonly virtualNodeLabel?: string | undefined;
   /** Another pod of the set, whose program doesn't run for a reason of its own. */
   readonly downPeer?: string | undefined;
+  /** True if the pod keeps an old template, and the new one changes what the cause depends on. */
+  readonly mayBeCorrected?: boolean;
   /** True if another pod with the same template is ready. */
   readonly hasReadyPeer?: boolean;
   /** The probe, `startup` or `liveness`, that has killed the first start on a new volume. */

@@ -116,5 +116,8 @@ function templateChange(
     row.canRollBack && hasFailedAtOnce
       ? l10n.t('It began with the change of the template at {0}.', timeText(at, 'short'))
       : l10n.t('This pod was created after the change of the template at {0}.', timeText(at, 'short'));
-  return fields?.length ? `${change} ${l10n.t('Changed: {0}.', shortListText(fields))}` : change;
+  // The cause names the setting that it is about.
+  return fields && fields.length > (row.introduced ? 1 : 0)
+    ? `${change} ${l10n.t('Changed: {0}.', shortListText(fields))}`
+    : change;
 }

@@ -32,6 +32,8 @@ export interface QuotedLog {
 export interface Explanation extends PodCause {
   /** Sentences about the pod's history and its peers that bear on the cause. */
   readonly circumstances: readonly string[];
+  /** Such as `On 4 nodes`. Set if the pod is one of several that have the cause. */
+  readonly where?: string | undefined;
   readonly logs: readonly QuotedLog[];
   readonly responsibleObject?: ResponsibleObject | undefined;
   /** A set with a problem that the logs name. */
@@ -43,10 +45,14 @@ export function explainSet(row: SetRow, sources: RowSources): readonly Explanati
   try {
     const cause = rowCause(row) ?? progressNote(row, sources) ?? setNote(row);
     if (!cause) return [];
+    const { podUid, where } = row.unready ?? {};
     const main = interruptedOperation(row)
       ? { cause }
-      : { cause: withOrderHint(cause, row, sources), podUid: row.unready?.podUid };
-    return [main, ...otherCauses(row)].map((podCause) => explainCause(podCause, row, sources));
+      : { cause: withOrderHint(cause, row, sources), podUid };
+    return [
+      { ...explainCause(main, row, sources), where },
+      ...otherCauses(row).map((podCause) => explainCause(podCause, row, sources)),
+    ];
   } catch (error) {
     return [{ cause: lookUpCause(failedAnalysis(error)), podUid: undefined, circumstances: [], logs: [] }];
   }

@@ -1,4 +1,4 @@
-import { terminatingClaim } from '../../state/causes/podReasons.ts';
+import { isProblem, terminatingClaim } from '../../state/causes/podReasons.ts';
 import { secondPodId } from '../../state/members/member.ts';
 import { type MemberState, WORST_FIRST } from '../../state/members/memberState.ts';
 import type { MemberStatus } from '../../state/members/memberStatus.ts';
@@ -11,8 +11,9 @@ import { type SetRef, setRef } from '../../state/objects/refs.ts';
 import { withNodesProblem } from './childRows.ts';
 import { formatKey, type GroupName, memberRowKey, type RowKey } from './keys.ts';
 import type { FoldRow, GroupRow, MemberRow, NodeMemberRow, OrdinalRow, Row } from './rows.ts';
+import { markIfCorrected } from './revisionFacts.ts';
 import type { RowSources } from './rowSources.ts';
-import { copiedClaims, filterUnused, getNodeMembers, getOrdinalMembers, setKey } from './setRows.ts';
+import { copiedClaims, filterUnused, getNodeMembers, getOrdinalMembers, setKey, setRow } from './setRows.ts';
 
 /** If a set has more pods than this, its pods are grouped into one row per state. */
 const MAX_UNFOLDED_MEMBERS = 200;
@@ -112,7 +113,14 @@ export function memberRow(
   sources: RowSources,
   ref = setRef(set, sources.view),
 ): OrdinalRow | NodeMemberRow {
-  const { state, reasons, pod } = member;
+  const { state, pod } = member;
+  const mayBeOld = pod && isProblem(member) && sources.view.historyOf(set.meta.uid);
+  const isWaiting = mayBeOld && setRow(set, sources).mayBeCorrected;
+  const [first] = member.reasons;
+  const reasons =
+    isWaiting && first
+      ? member.reasons.with(0, markIfCorrected(first, pod, set, sources.view))
+      : member.reasons;
   const key = memberRowKey(ref, position(member));
   const recreatedIn = sources.recreatedIn?.(key);
   const hasTemplates = set.kind === 'StatefulSet' && set.claimTemplates.length > 0;

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { type Cause, found, lookUpCause, withFact, withHint } from '../../state/causes/cause.ts';
+import { makeRoom } from '../../state/causes/causeType.ts';
 import { isProblem } from '../../state/causes/podReasons.ts';
 import { causeTypes } from '../../state/causes/table.ts';
 import { fieldsOfCause } from '../../state/causes/templateFields.ts';
@@ -32,9 +33,9 @@ function findCause(row: Row): Cause | undefined {
   }
   if (!('reasons' in row)) return undefined;
   const [reason] = row.reasons;
-  return reason && isProblem(row)
-    ? lookUpCause(reason)
-    : (claimCause(row) ?? fullVolumeCause(row.fullVolume));
+  if (!reason || !isProblem(row)) return claimCause(row) ?? fullVolumeCause(row.fullVolume);
+  const cause = lookUpCause(reason);
+  return isSuperseded(cause, reason.situation?.mayBeCorrected) ? withDeletion(cause, row.state) : cause;
 }
 
 /** Returns the backup or restore of a set that is running, in any window. */
@@ -75,7 +76,7 @@ function setCause(row: SetRow): Cause | undefined {
   if (dependsOnTemplate(cause) && row.mayBeCorrected) {
     if (rollout?.code === 'rollout-blocked')
       return { ...rollout, evidence: `${unready.member}: ${cause.summary}` };
-    if (row.updatesOnDelete) return withDeletion(cause, unready.state);
+    if (row.updatesOnDelete && isSuperseded(cause, true)) return withDeletion(cause, unready.state);
   }
   if (isOutsideTemplate(cause)) return cause;
   // A new pod can still help a running program, for example by reading its configuration again.
@@ -84,9 +85,9 @@ function setCause(row: SetRow): Cause | undefined {
   return withLastChange(cause, row);
 }
 
-function memberCause({ member, reason }: Pick<UnreadyMember, 'member' | 'reason'>): Cause {
+function memberCause({ member, where, reason }: Pick<UnreadyMember, 'member' | 'where' | 'reason'>): Cause {
   const cause = lookUpCause(reason ?? found('unknown', { message: l10n.t('Not ready') }));
-  return { ...cause, evidence: `${member}: ${cause.evidence}` };
+  return { ...cause, evidence: `${where ?? member}: ${cause.evidence}` };
 }
 
 /** Taints and the place of a volume are outside the template, but its tolerations and selectors aren't. */
@@ -94,13 +95,16 @@ function dependsOnTemplate(cause: Cause): boolean {
   return !isOutsideTemplate(cause) || cause.code === 'taint' || cause.code === 'volume-excluded';
 }
 
-/** Advises to delete an outdated pod, unless that may interrupt its work or its data needs a repair. */
+/** Returns whether the advice for an old pod is probably followed already. No template repairs its data. */
+function isSuperseded(cause: Cause, mayBeCorrected = false): boolean {
+  return mayBeCorrected && dependsOnTemplate(cause) && cause.command !== 'repairPod';
+}
+
+/** Advises to delete an outdated pod, unless that may interrupt its work. */
 function withDeletion(cause: Cause, state: MemberState): Cause {
   const isIdle = state === 'pending' || state === 'failing' || cause.hasExited === true;
-  if (!isIdle || cause.command === 'repairPod') return cause;
-  const remedy = l10n.t(
-    'This pod still has the old template (OnDelete). If the new one corrects this, delete the pod.',
-  );
+  if (!isIdle) return withFact(cause, l10n.t('This pod still has the old template.'));
+  const remedy = l10n.t('This pod still has the old template. If the new one corrects this, delete the pod.');
   return { ...cause, remedy, command: 'deletePod', fix: undefined, hasNoRemedy: undefined };
 }
 
@@ -118,27 +122,28 @@ function withSpaceRemedy(
     );
     return { ...cause, remedy, command: 'deletePod' };
   }
-  if (fixedClass === undefined) return cause;
-  const remedy = l10n.t(
-    "Delete files that the program doesn't need, such as old backups. Storage class {0} doesn't let volumes grow.",
-    fixedClass,
-  );
-  return { ...cause, remedy, command: 'browseFiles' };
+  return fixedClass === undefined
+    ? cause
+    : { ...cause, remedy: makeRoom(fixedClass), command: 'browseFiles' };
 }
 
 function withLastChange(cause: Cause, row: SetRow): Cause {
+  const hasRun = cause.object?.kind === 'Container' || row.updated > 1;
+  const caution = l10n.t('Roll Back is safe only if the new template has upgraded no data.');
+  const command = cause.command === 'repairPod' ? cause.command : 'rollBack';
+  if (row.introduced) {
+    const blamed = withFact(cause, l10n.t('The new template introduced this setting: {0}.', row.introduced));
+    if (!row.canRollBack) return blamed;
+    const hinted = withHint(blamed, l10n.t('Or use Roll Back to the revision that last ran.'));
+    return { ...(hasRun ? withFact(hinted, caution) : hinted), command };
+  }
   if (row.canRollBack) {
-    const hasRun = cause.object?.kind === 'Container' || row.updated > 1;
     const hint = hasRun
       ? l10n.t(
           'If the new template causes this and has upgraded no data, use Roll Back to the revision that last ran.',
         )
       : l10n.t('If the new template causes this, use Roll Back to the revision that last ran.');
-    const caution = l10n.t('Roll Back is safe only if the new template has upgraded no data.');
-    return {
-      ...withHint(cause, hint, hasRun ? caution : undefined),
-      command: cause.command === 'repairPod' ? cause.command : 'rollBack',
-    };
+    return { ...withHint(cause, hint, hasRun ? caution : undefined), command };
   }
   const isBlocked = row.type === 'statefulset' && row.blocked?.by === 'template' && !row.followsRestart;
   if (!isBlocked && !row.followsChange) return cause;
@@ -238,10 +243,15 @@ export interface PodCause {
 /** Returns the causes of a set apart from that of {@link rowCause}, each once. */
 export function otherCauses(row: SetRow): readonly PodCause[] {
   const { unready } = row;
+  // A blocked rollout has the cause of its pod as evidence.
   const isReplaced =
     unready?.isProblem &&
-    (interruptedOperation(row) !== undefined || rowCause(row)?.code === 'rollout-blocked');
-  const problems = [...(isReplaced ? [unready] : []), ...(unready?.otherProblems ?? [])];
+    (interruptedOperation(row) !== undefined ||
+      (rowCause(row)?.code === 'rollout-blocked' && !isSuperseded(memberCause(unready), true)));
+  const others = (unready?.otherProblems ?? []).filter(
+    (other) => !isSuperseded(memberCause(other), other.reason.situation?.mayBeCorrected),
+  );
+  const problems = [...(isReplaced ? [unready] : []), ...others];
   const ofMembers = problems.map((problem) => ({ cause: memberCause(problem), podUid: problem.podUid }));
   const ofSet = [claimCause(row), row.problem && lookUpCause(row.problem), fullVolumeCause(row.fullVolume)];
   const shown = [rowCause(row)?.code, ...ofMembers.map(({ cause }) => cause.code)];

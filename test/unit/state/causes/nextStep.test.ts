@@ -35,6 +35,7 @@ const valueSets = [
 const rowFacts = [
   {},
   { canRollBack: true },
+  { canRollBack: true, introduced: 'image web:2' },
   { followsChange: true },
   { mayBeCorrected: true, updatesOnDelete: true },
   { freedPercent: 5 },

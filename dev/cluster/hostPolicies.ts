@@ -29,7 +29,7 @@ const noCommands: Policy = {
 };
 
 /** Back Up tries its temporary pod as a dry run, so this policy lets it refuse before it asks anything. */
-const noTemporaryPods = (hasRealNode: boolean): Policy => ({
+export const noTemporaryPods = (hasRealNode: boolean): Policy => ({
   name: 'simulated-volumes',
   rule: { apiGroups: [''], resources: ['pods'], operations: ['CREATE'] },
   expression: [
@@ -67,9 +67,9 @@ const policies: readonly Policy[] = [
 ];
 
 /** Returns the ValidatingAdmissionPolicies that protect this machine, and their bindings. */
-export function hostPolicies(kubeletRefuses: boolean, hasRealNode: boolean): readonly object[] {
+export function hostPolicies(kubeletRefuses: boolean, others: readonly Policy[]): readonly object[] {
   return policies
-    .concat(kubeletRefuses ? [] : noCommands, noTemporaryPods(hasRealNode))
+    .concat(kubeletRefuses ? [] : noCommands, others)
     .flatMap(({ name, rule, expression, message, readsPods }) => [
       {
         apiVersion,

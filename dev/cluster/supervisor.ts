@@ -14,7 +14,7 @@ import * as components from './components.ts';
 import { growVolumes } from './fakeKubelet/growVolumes.ts';
 import { serveKubelet } from './fakeKubelet/server.ts';
 import { startPods } from './fakeKubelet/startPods.ts';
-import { hostPolicies } from './hostPolicies.ts';
+import { hostPolicies, noTemporaryPods } from './hostPolicies.ts';
 import { prepareEgress, startRealNode } from './realNode/start.ts';
 import { Keeper } from './keeper.ts';
 import { kwokConfiguration, kwokDefinitions, kwokObject } from './kwok.ts';
@@ -115,9 +115,10 @@ async function growLog(file: string): Promise<void> {
 
 async function fill(cluster: Objects, folder: string, options: SupervisorOptions): Promise<void> {
   const apply = (objects: readonly object[]): Promise<void> => cluster.create('default', ...objects);
+  const demoPolicies = options.fakeKubelet ? [noTemporaryPods(options.realNode !== undefined)] : [];
   await apply([
     ...kwokDefinitions(options.hostAccess),
-    ...(options.hostAccess ? [] : hostPolicies(options.kubeletRefuses, options.realNode !== undefined)),
+    ...(options.hostAccess ? [] : hostPolicies(options.kubeletRefuses, demoPolicies)),
     ...nodeObjects(options.nodes, {
       ...(options.realNode && { capacity: { memory: smallMemory } }),
       ...(options.fakeKubelet && { labels: simulatedLabel }),

@@ -1,14 +1,14 @@
 import * as vscode from 'vscode';
 import { hasCode } from '../../base/errors.ts';
-import { nano, parseQuantity } from '../../domain/quantity.ts';
 import { claimBase, parseOrdinal } from '../../domain/names.ts';
-import { parseAmount } from '../../state/needs/requests.ts';
+import { nano, parseQuantity } from '../../domain/quantity.ts';
 import { isManifestSelection } from '../../host/contributions.ts';
 import { notify } from '../../host/notify.ts';
 import { selectedSet } from '../../host/pickers.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import { rowOf } from '../../host/selection.ts';
 import { invalidError } from '../../plans/model/errors.ts';
+import { parseAmount } from '../../state/needs/requests.ts';
 import type { ClaimTemplate } from '../../state/objects/objects.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';

@@ -1,8 +1,8 @@
 import type { V1PodSpec, V1StatefulSet } from '@kubernetes/client-node';
-import type { Json } from '../../kube/api/types.ts';
-import { introducedSettings } from '../causes/introducedSettings.ts';
 import { ifForbidden, withRemedy } from '../../base/errors.ts';
 import type { TypedClients } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
+import { introducedSettings } from '../causes/introducedSettings.ts';
 import { LIMITS } from '../causes/limits.ts';
 import type { Pod, SetObject } from '../objects/objects.ts';
 import { changedFields, RESTARTED_AT } from '../objects/templateChange.ts';

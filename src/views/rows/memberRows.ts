@@ -10,8 +10,8 @@ import type { DaemonSet, SetObject, StatefulSet } from '../../state/objects/obje
 import { type SetRef, setRef } from '../../state/objects/refs.ts';
 import { withNodesProblem } from './childRows.ts';
 import { formatKey, type GroupName, memberRowKey, type RowKey } from './keys.ts';
-import type { FoldRow, GroupRow, MemberRow, NodeMemberRow, OrdinalRow, Row } from './rows.ts';
 import { markIfCorrected } from './revisionFacts.ts';
+import type { FoldRow, GroupRow, MemberRow, NodeMemberRow, OrdinalRow, Row } from './rows.ts';
 import type { RowSources } from './rowSources.ts';
 import { copiedClaims, filterUnused, getNodeMembers, getOrdinalMembers, setKey, setRow } from './setRows.ts';
 

@@ -1,10 +1,10 @@
 // What the changes of a set's template mean for the cause of its unready pod.
 import { parseOrdinal } from '../../domain/names.ts';
-import { subjectsOf } from '../../state/causes/introducedSettings.ts';
-import type { Reason } from '../../state/causes/reason.ts';
 import { lookUpCause, matchReason } from '../../state/causes/cause.ts';
+import { subjectsOf } from '../../state/causes/introducedSettings.ts';
 import { LIMITS } from '../../state/causes/limits.ts';
 import { currentEvidence, isProblem } from '../../state/causes/podReasons.ts';
+import type { Reason } from '../../state/causes/reason.ts';
 import { fieldsOfCause } from '../../state/causes/templateFields.ts';
 import type { MemberStatus } from '../../state/members/memberStatus.ts';
 import { isUpdated } from '../../state/members/rollout.ts';

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { memo } from '../../base/memo.ts';
-import { causeTypes } from '../../state/causes/table.ts';
 import { found, lookUpCause, matchInnerReason, matchReason, objectOf } from '../../state/causes/cause.ts';
 import { cachedMatch } from '../../state/causes/failures.ts';
 import { isNodeFailure, isProblem, needsEvidence } from '../../state/causes/podReasons.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { reasonText } from '../../state/causes/reasonText.ts';
+import { causeTypes } from '../../state/causes/table.ts';
 import { SETTLED, WORST_FIRST } from '../../state/members/memberState.ts';
 import type { MemberStatus } from '../../state/members/memberStatus.ts';
 import type { NodeMember } from '../../state/members/nodeMembers.ts';

@@ -192,6 +192,13 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
     assert.equal(await world.writers(), 'server repair server');
   });
 
+  test('repairs a crashing pod that is ready for a moment', async (t) => {
+    const set = restrictedSet('db', { command: ['sh', '-c', 'sleep 8; exit 1'] });
+    const world = await start(t, set, (pod) => hasRestarted(pod) && isReady(pod));
+    await performWith(world.client, world.repair);
+    assert.match(JSON.stringify(await world.pods()), /Stopped-For-Repair/);
+  });
+
   test("doesn't stop a pod that has become ready since the plan", async (t) => {
     const world = await start(t, restrictedSet('db', server), isRunning);
     const plan = await planWith(world.client, world.repair);

@@ -3,8 +3,8 @@ import { anyOf, inSequence, namedGroup } from '../../../base/patterns.ts';
 import {
   bringBack,
   defineCause,
-  makeRoom,
   from,
+  makeRoom,
   noRemedy,
   type Situation,
   type Stage,

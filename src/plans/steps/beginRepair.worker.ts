@@ -126,7 +126,7 @@ function isServing({ metadata, status }: Pod): boolean {
   return isReady && repairSince(metadata?.labels) === undefined;
 }
 
-/** Without a probe, a container is ready between its crashes. Its pod also stays Ready briefly after an exit. */
+/** Without a probe, a container is ready between its crashes. Its pod stays Ready briefly after an exit. */
 function mayBeCrashing({ state, lastState, restartCount }: Json<V1ContainerStatus>, now: number): boolean {
   const { startedAt, finishedAt } = state?.terminated ?? lastState?.terminated ?? {};
   if (!state?.running) return now < (time(finishedAt) ?? -Infinity) + RECOVERY_MS;

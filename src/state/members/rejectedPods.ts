@@ -7,8 +7,8 @@ export function memberKey({ meta, targetNode = '' }: Pod): string {
 }
 
 /**
- * Remembers the pods that a kubelet has rejected, such as for a sysctl. Their controller deletes them at once.
- * A new window needs no history, because it sees the next rejection.
+ * Remembers the pods that a kubelet has rejected, such as for a sysctl. Their controller deletes them at
+ * once. A new window needs no history, because it sees the next rejection.
  */
 export class RejectedPods {
   readonly #bySet = new Map<string, Map<string, Pod>>();

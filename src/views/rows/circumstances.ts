@@ -117,7 +117,8 @@ function templateChange(
       ? l10n.t('It began with the change of the template at {0}.', timeText(at, 'short'))
       : l10n.t('This pod was created after the change of the template at {0}.', timeText(at, 'short'));
   // The cause names the setting that it is about.
-  return fields && fields.length > (row.introduced ? 1 : 0)
+  const named = row.introduced ? 1 : 0;
+  return fields && fields.length > named
     ? `${change} ${l10n.t('Changed: {0}.', shortListText(fields))}`
     : change;
 }

@@ -114,13 +114,6 @@ export function memberRow(
   ref = setRef(set, sources.view),
 ): OrdinalRow | NodeMemberRow {
   const { state, pod } = member;
-  const mayBeOld = pod && isProblem(member) && sources.view.historyOf(set.meta.uid);
-  const isWaiting = mayBeOld && setRow(set, sources).mayBeCorrected;
-  const [first] = member.reasons;
-  const reasons =
-    isWaiting && first
-      ? member.reasons.with(0, markIfCorrected(first, pod, set, sources.view))
-      : member.reasons;
   const key = memberRowKey(ref, position(member));
   const recreatedIn = sources.recreatedIn?.(key);
   const hasTemplates = set.kind === 'StatefulSet' && set.claimTemplates.length > 0;
@@ -130,7 +123,7 @@ export function memberRow(
       hasTemplates || (pod !== undefined && (pod.claims.length > 0 || pod.containers.some(isUnhealthy))),
     set: ref,
     state,
-    reasons,
+    reasons: reasonsOf(member, set, sources),
     ...(pod ? { pod: podFacts(pod, ref, isUpdated(set, pod, sources.view), set.templateLabels) } : {}),
     ports: (pod ?? set).ports,
     ...terminatingClaim([member], sources.view),
@@ -139,6 +132,16 @@ export function memberRow(
   return 'ordinal' in member
     ? { type: 'ordinal', ...row, ordinal: member.ordinal, name: member.name }
     : { type: 'nodeMember', ...row, node: member.node, ...(member.second && { second: member.second }) };
+}
+
+/** Only the set's row has its revisions read, so an old pod is marked only if that row has compared them. */
+function reasonsOf(member: MemberStatus, set: SetObject, sources: RowSources): MemberStatus['reasons'] {
+  const { reasons, pod } = member;
+  const [first] = reasons;
+  if (!first || !isProblem(member) || !sources.view.historyOf(set.meta.uid)) return reasons;
+  return setRow(set, sources).mayBeCorrected
+    ? reasons.with(0, markIfCorrected(first, pod, set, sources.view))
+    : reasons;
 }
 
 type Counts = Partial<Record<MemberState, number>>;

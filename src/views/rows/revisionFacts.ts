@@ -11,7 +11,7 @@ import { isUpdated } from '../../state/members/rollout.ts';
 import type { Pod, SetObject } from '../../state/objects/objects.ts';
 import type { TemplateHistory } from '../../state/objects/podEvidence.ts';
 import type { StoreView } from '../../state/store/storeView.ts';
-import type { SetRow, WholeSetFacts } from './rows.ts';
+import type { SetRow, UnreadyMember, WholeSetFacts } from './rows.ts';
 
 export function revisionFacts(
   set: SetObject,
@@ -22,25 +22,37 @@ export function revisionFacts(
   const { unready } = row;
   if (!unready) return {};
   const outdatedPod = findOutdatedPod(set, row, view);
-  if (outdatedPod) {
-    const comparesRevisionsOf = set.status.observedGeneration;
-    if (!mayBeCorrected(set, outdatedPod, unready.reason, view)) return { comparesRevisionsOf };
-    const otherProblems = unready.otherProblems?.map((other) => ({
-      ...other,
-      reason: markIfCorrected(other.reason, view.pod(other.podUid ?? ''), set, view),
-    }));
-    const marked = otherProblems && { unready: { ...unready, otherProblems } };
-    return { comparesRevisionsOf, mayBeCorrected: true, ...marked };
-  }
+  if (outdatedPod) return oldTemplateFacts(set, outdatedPod, unready, view);
   const pod = view.pod(unready.podUid ?? '');
   if (pod ? !isUpdated(set, pod, view) : !row.rolling) return {};
   const working = workingRevisions(set, pod, members, view);
   const change = pod ? changeFacts(set, pod, working, view) : {};
   const blocksRollout = !pod || (row.type === 'statefulset' && row.blocked?.by === 'template');
-  const mayBlameChange = blocksRollout || change.canRollBack || change.followsChange || change.followsRestart;
+  const mayBlameChange = [
+    blocksRollout,
+    change.canRollBack,
+    change.followsChange,
+    change.followsRestart,
+  ].includes(true);
   if (!unready.isProblem || !mayBlameChange) return change;
   const introduced = unready.reason && introducedSetting(set, unready.reason, working, view);
   return { ...change, needsHistory: true, ...(introduced && { introduced }) };
+}
+
+function oldTemplateFacts(
+  set: SetObject,
+  pod: Pod,
+  unready: UnreadyMember,
+  view: StoreView,
+): ReturnType<typeof revisionFacts> {
+  const comparesRevisionsOf = set.status.observedGeneration;
+  if (!mayBeCorrected(set, pod, unready.reason, view)) return { comparesRevisionsOf };
+  const otherProblems = unready.otherProblems?.map((other) => ({
+    ...other,
+    reason: markIfCorrected(other.reason, view.pod(other.podUid ?? ''), set, view),
+  }));
+  const marked = otherProblems && { unready: { ...unready, otherProblems } };
+  return { comparesRevisionsOf, mayBeCorrected: true, ...marked };
 }
 
 /** Marks the cause of an old pod whose successor would get a template that may correct it. */
@@ -66,7 +78,7 @@ function changesSince(history: TemplateHistory, revision: string | undefined) {
   return history.changesSince?.find(({ name }) => revision && name.endsWith(revision));
 }
 
-/** Returns the setting that a cause is about, if all `working` revisions lack it, or else the previous one. */
+/** Returns the setting that a cause is about, if it is new since the `working` or previous revisions. */
 function introducedSetting(
   set: SetObject,
   reason: Reason,

@@ -127,27 +127,34 @@ function withSpaceRemedy(
     : { ...cause, remedy: makeRoom(fixedClass), command: 'browseFiles' };
 }
 
-function withLastChange(cause: Cause, row: SetRow): Cause {
-  const hasRun = cause.object?.kind === 'Container' || row.updated > 1;
-  const caution = l10n.t('Roll Back is safe only if the new template has upgraded no data.');
-  const command = cause.command === 'repairPod' ? cause.command : 'rollBack';
-  if (row.introduced) {
-    const blamed = withFact(cause, l10n.t('The new template introduced this setting: {0}.', row.introduced));
-    if (!row.canRollBack) return blamed;
-    const hinted = withHint(blamed, l10n.t('Or use Roll Back to the revision that last ran.'));
-    return { ...(hasRun ? withFact(hinted, caution) : hinted), command };
-  }
-  if (row.canRollBack) {
-    const hint = hasRun
-      ? l10n.t(
-          'If the new template causes this and has upgraded no data, use Roll Back to the revision that last ran.',
-        )
-      : l10n.t('If the new template causes this, use Roll Back to the revision that last ran.');
-    return { ...withHint(cause, hint, hasRun ? caution : undefined), command };
-  }
+function withLastChange(own: Cause, row: SetRow): Cause {
+  const { introduced } = row;
+  const cause = introduced
+    ? withFact(own, l10n.t('The new template introduced this setting: {0}.', introduced))
+    : own;
+  if (row.canRollBack)
+    return {
+      ...withRollBack(cause, row),
+      command: cause.command === 'repairPod' ? cause.command : 'rollBack',
+    };
   const isBlocked = row.type === 'statefulset' && row.blocked?.by === 'template' && !row.followsRestart;
   if (!isBlocked && !row.followsChange) return cause;
   return withHint(cause, l10n.t('Show Revisions shows what changed last.'));
+}
+
+function withRollBack(cause: Cause, { introduced, updated }: SetRow): Cause {
+  const hasRun = cause.object?.kind === 'Container' || updated > 1;
+  const caution = l10n.t('Roll Back is safe only if the new template has upgraded no data.');
+  if (introduced) {
+    const hinted = withHint(cause, l10n.t('Or use Roll Back to the revision that last ran.'));
+    return hasRun ? withFact(hinted, caution) : hinted;
+  }
+  const hint = hasRun
+    ? l10n.t(
+        'If the new template causes this and has upgraded no data, use Roll Back to the revision that last ran.',
+      )
+    : l10n.t('If the new template causes this, use Roll Back to the revision that last ran.');
+  return withHint(cause, hint, hasRun ? caution : undefined);
 }
 
 /** Another template can't repair a node, a volume or another set, or change the order of pods. */

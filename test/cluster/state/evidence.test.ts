@@ -126,6 +126,10 @@ for (const hasRun of [true, false]) {
       const [status] = await statuses(cluster.kubeconfig, '-n', namespace);
       assert.equal(status?.cause?.summary, 'No node matches disk=second');
       assert.match(status.cause.remedy, hasRun ? /Roll Back/ : /affinity\. Show Revisions/);
+      assert.match(
+        status.cause.evidence,
+        /The new template introduced this setting: nodeSelector disk=second\./,
+      );
     });
   });
 }

@@ -42,7 +42,7 @@ const key = (name: string) =>
 const cpu = (amount: string) => main({ resources: { requests: { cpu: amount } } });
 const memory = (amount: string) => main({ resources: { limits: { memory: amount } } });
 
-/** Explains an update from `before` to `after` that waits for web-1. A string is why that can't be created. */
+/** Explains an update from `before` to `after` that waits for web-1. A string is a FailedCreate event. */
 function explain(failure: PodOptions | string, before: object, after: object, world: World = {}) {
   const { generation = 1, replicas = 2 } = world;
   const set = statefulSet({ spec: { replicas }, status: { updateRevision: 'r2', updatedReplicas: 1 } });

@@ -6,7 +6,7 @@ import { introducedSettings } from '../causes/introducedSettings.ts';
 import { LIMITS } from '../causes/limits.ts';
 import type { Pod, SetObject } from '../objects/objects.ts';
 import { changedFields, RESTARTED_AT } from '../objects/templateChange.ts';
-import { time, trimWarning } from '../objects/trim.ts';
+import { lastRevisionWrite, time, trimWarning } from '../objects/trim.ts';
 import { type Reads, selectorText } from './reads.ts';
 
 // Reads what the store lacks about a set: its revisions, and why a member has no pod.
@@ -55,8 +55,7 @@ export async function investigateHistory(reads: Reads, set: SetObject): Promise<
   );
   const revisions = own.map(({ revision, metadata }) => {
     const created = time(metadata?.creationTimestamp);
-    const writes = (metadata?.managedFields ?? []).map((entry) => time(entry.time) ?? 0);
-    const at = Math.max(created ?? 0, ...writes);
+    const at = lastRevisionWrite(metadata);
     return { number: revision, at, isReused: at > (created ?? at) };
   });
   const newestFirst = own.toSorted((a, b) => b.revision - a.revision);

@@ -69,7 +69,10 @@ export function describeRevisions(all: readonly Revision[], kind: string): reado
 }
 
 function changeLines({ number, template }: Revision, earlier: Revision | undefined, kind: string) {
-  if (!earlier) return (template.spec?.containers ?? []).map(({ name, image }) => `${name}: image ${image}`);
+  if (!earlier) {
+    const images = (template.spec?.containers ?? []).map(({ name, image }) => `${name}: image ${image}`);
+    return [number === 1 ? '' : l10n.t('The oldest revision that is kept:'), ...images];
+  }
   const changes = revisionChanges(earlier.template, template, kind);
   // A rollback gives a revision a new number, so that its first place in the history is lost.
   const base = earlier.number === number - 1 ? '' : l10n.t('Compared with revision {0}:', earlier.number);

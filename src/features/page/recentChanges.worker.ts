@@ -102,7 +102,9 @@ function writerText(
   // The API server's name for a client without a user agent.
   if (write.manager === 'unknown') return undefined;
   const tool = visibleLine(write.manager);
-  return generation > 1 && write.at > meta.created
-    ? l10n.t('Last changed by {0} {1}', tool, ageText(now - write.at))
+  if (generation > 1 && write.at > meta.created)
+    return l10n.t('Last changed by {0} {1}', tool, ageText(now - write.at));
+  return revisions.some(({ at = Infinity }) => at < meta.created)
+    ? l10n.t('Re-created by {0} {1}', tool, ageText(now - meta.created))
     : l10n.t('Created by {0} {1}', tool, ageText(now - meta.created));
 }

@@ -43,6 +43,9 @@ export function describeChanges(changes: readonly Change[], kind: string): reado
   });
 }
 
+/** A login before a host, or a long word with a digit. Under an unknown name, either can be a credential. */
+const MAY_BE_KEY = /\/[^\s/@]+@|(?=[A-Za-z+]{0,19}\d)[A-Za-z\d+]{20}/;
+
 /** For the user's eyes only: also has the values of variables, unless they look like credentials. */
 export function describeForUser(changes: readonly Change[], kind: string): readonly FieldChange[] {
   return describeChanges(changes, kind).map((described, i) => {
@@ -50,7 +53,8 @@ export function describeForUser(changes: readonly Change[], kind: string): reado
     if (name === undefined || isCredentialName(name) || !change || change.type === 'order') return described;
     const [from, to] = [scalarText(change.before), scalarText(change.after)];
     if (from === undefined || to === undefined) return described;
-    return hasCredential(name, from) || hasCredential(name, to) ? described : { ...described, from, to };
+    const isHidden = [from, to].some((value) => hasCredential(name, value) || MAY_BE_KEY.test(value));
+    return isHidden ? described : { ...described, from, to };
   });
 }
 
@@ -91,11 +95,15 @@ export const rankOf = ({ path }: FieldChange): number =>
 
 /** Describes up to `most` changes on one line, such as `replicas 5 → 2; main: image db:1 → db:2`. */
 export function changeText(changes: readonly FieldChange[], most = MAX_CHANGES): string {
-  return changeParts(changes, most).join('; ');
+  return fieldTexts(changes, most, pathName).join('; ');
 }
 
+/** Like {@link changeText}, but each part can stand by itself. */
 export function changeParts(changes: readonly FieldChange[], most = MAX_CHANGES): readonly string[] {
-  return fieldTexts(changes, most, pathName);
+  const bare = new Set(changes.map(({ path }) => pathName(path)));
+  return fieldTexts(changes, most, pathName).map((text) =>
+    bare.has(text) ? l10n.t('{0} changed', text) : text,
+  );
 }
 
 /** Like {@link changeText}, but without paths, such as `image db:1 → db:2; variable MODE`. */

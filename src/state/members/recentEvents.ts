@@ -17,7 +17,9 @@ export interface Restart {
   readonly pod: string;
   readonly podUid: string;
   readonly container: string;
+  /** The present limit. If the pod's spec has changed, as by a resize, the run may have had another one. */
   readonly memoryLimit?: string | undefined;
+  readonly hasChangedSpec?: true | undefined;
 }
 
 export type RecentEvent = Restart | { readonly type: 'change' | 'creation'; readonly at: number };
@@ -37,13 +39,13 @@ export function compareEvents(a: RecentEvent, b: RecentEvent): number {
 /** Returns the last restart of each container of these pods, the most important first. */
 export function lastRestarts(pods: readonly Pod[], since = -Infinity): readonly Restart[] {
   const restarts: Restart[] = [];
-  for (const { meta, containers } of pods) {
+  for (const { meta, containers, hasChangedSpec } of pods) {
     for (const container of containers) {
       const { lastFinished: at, lastReason: reason = 'Error', lastExitCode: exitCode = 0 } = container;
       if (at === undefined || at <= since || isFinishedSetup(container)) continue;
       const memoryLimit = container.resources?.limits?.memory;
       const place = { pod: meta.name, podUid: meta.uid, container: container.name };
-      restarts.push({ type: 'restart', at, reason, exitCode, memoryLimit, ...place });
+      restarts.push({ type: 'restart', at, reason, exitCode, memoryLimit, hasChangedSpec, ...place });
     }
   }
   // The order in which pods have arrived must not decide.
@@ -66,17 +68,23 @@ export function recentEvent(
   if (restart) return restart;
   const { created } = set.meta;
   const written = set.templateWrite?.at ?? created;
-  if (written > now - RECENT && isChange(set, written, pods, view)) return { type: 'change', at: written };
+  if (written > now - RECENT && isChange(set, written, pods, view, now))
+    return { type: 'change', at: written };
   if (created <= now - RECENT) return undefined;
   // A set that is re-created to change an immutable field adopts its pods.
   return { type: pods.some(({ meta }) => meta.created < created) ? 'change' : 'creation', at: created };
 }
 
+/** A new set has its first pod within this time (ms). */
+const FIRST_POD_DELAY = 10_000;
+
 /**
- * A manager's time also moves if it renews an annotation of the set, as operators do. If all pods are current
- * and older than a write, it hasn't changed the template.
+ * A manager's time also moves if it only renews an annotation of the set, as operators do. So a write counts
+ * only if the pods fit a new template: all were replaced in the last day, or one since, or one is outdated.
  */
-function isChange(set: SetObject, at: number, pods: readonly Pod[], view: StoreView): boolean {
+function isChange(set: SetObject, at: number, pods: readonly Pod[], view: StoreView, now: number): boolean {
   if (set.generation <= 1 || at <= set.meta.created) return false;
-  return pods.length === 0 || pods.some((pod) => pod.meta.created >= at || !isUpdated(set, pod, view));
+  const replacedAfter = Math.max(now - RECENT, set.meta.created + FIRST_POD_DELAY);
+  if (pods.every(({ meta }) => meta.created > replacedAfter)) return true;
+  return pods.some((pod) => pod.meta.created >= at || !isUpdated(set, pod, view));
 }

@@ -203,6 +203,8 @@ export interface Pod {
   /** `nodeName`, or the node that the DaemonSet controller selected for the pod. */
   readonly targetNode?: string;
   readonly hostNetwork?: true;
+  /** Set if its spec was changed in place. Kubernetes records that since 1.34. */
+  readonly hasChangedSpec?: true;
   /** The values to mask in the pod's output. In the store, only those that its spec spells out. */
   readonly credentials?: readonly string[];
   /** Set if the pod is in repair, but one of its containers can start again. */

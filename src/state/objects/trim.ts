@@ -472,6 +472,7 @@ export function trimPodMasking(pod: Json<V1Pod>, credentials: readonly string[])
   }
   if (credentials.length > 0) trimmed.credentials = credentials;
   if (spec?.hostNetwork) trimmed.hostNetwork = true;
+  if ((pod.metadata?.generation ?? 0) > 1) trimmed.hasChangedSpec = true;
   const defaultContainer = pod.metadata?.annotations?.['kubectl.kubernetes.io/default-container'];
   if (defaultContainer) trimmed.defaultContainer = intern(defaultContainer);
   const startedAt = time(status?.startTime);

@@ -129,7 +129,7 @@ export const POD_STATUS: Message = {
 };
 
 export const POD: Message = {
-  1: ['metadata', { ...POD_METADATA, 12: ['annotations', 'strings'] }],
+  1: ['metadata', { ...POD_METADATA, 7: ['generation', 'number'], 12: ['annotations', 'strings'] }],
   2: ['spec', POD_SPEC],
   3: ['status', POD_STATUS],
 };

@@ -8,7 +8,7 @@ import type { Reason } from '../../state/causes/reason.ts';
 import { fieldsOfCause } from '../../state/causes/templateFields.ts';
 import type { MemberStatus } from '../../state/members/memberStatus.ts';
 import { isUpdated } from '../../state/members/rollout.ts';
-import type { Pod, SetObject } from '../../state/objects/objects.ts';
+import type { ContainerFacts, Pod, SetObject } from '../../state/objects/objects.ts';
 import type { TemplateHistory } from '../../state/objects/podEvidence.ts';
 import type { StoreView } from '../../state/store/storeView.ts';
 import type { SetRow, UnreadyMember, WholeSetFacts } from './rows.ts';
@@ -143,9 +143,15 @@ function workingRevisions(
   return [...revisions];
 }
 
+function hasNeverStarted({ state, restarts, lastExitCode }: ContainerFacts): boolean {
+  return state === 'waiting' && restarts === 0 && lastExitCode === undefined;
+}
+
 function changeFacts(set: SetObject, pod: Pod, working: readonly string[], view: StoreView): WholeSetFacts {
-  if (working.length > 0)
-    return mayOnlyBeRestarted(set, working, view) ? { followsRestart: true } : { canRollBack: true };
+  if (working.length > 0) {
+    if (mayOnlyBeRestarted(set, working, view)) return { followsRestart: true };
+    return { canRollBack: true, ...(pod.containers.every(hasNeverStarted) && { hasNotRun: true }) };
+  }
   // Without a readiness probe, even a pod that crashes completes its rollout.
   const changed = set.templateWrite?.at ?? 0;
   const delay = pod.meta.created - changed;

@@ -142,8 +142,8 @@ function withLastChange(own: Cause, row: SetRow): Cause {
   return withHint(cause, l10n.t('Show Revisions shows what changed last.'));
 }
 
-function withRollBack(cause: Cause, { introduced, updated }: SetRow): Cause {
-  const hasRun = cause.object?.kind === 'Container' || updated > 1;
+function withRollBack(cause: Cause, { introduced, updated, hasNotRun }: SetRow): Cause {
+  const hasRun = (cause.object?.kind === 'Container' && !hasNotRun) || updated > 1;
   const caution = l10n.t('Roll Back is safe only if the new template has upgraded no data.');
   if (introduced) {
     const hinted = withHint(cause, l10n.t('Or use Roll Back to the revision that last ran.'));

@@ -118,6 +118,8 @@ export interface WholeSetFacts {
   readonly needsHistory?: true;
   /** Set if the unready pod has a new template, and an older one is known to have run. */
   readonly canRollBack?: true;
+  /** Set with `canRollBack` if no container of that pod has ever started. */
+  readonly hasNotRun?: true;
   /** Set if the unready pod was created soon after a change of the set. */
   readonly followsChange?: true;
   /** True if only a restart tells the unready pod's template from the one that worked. */

@@ -41,12 +41,14 @@ function eventText(event: RecentEvent): string {
 
 /** For example `OOMKilled (limit 64Mi)`, or `Error, exit code 1`. */
 export function exitText(restart: Restart): string {
+  if (isMemoryKill(restart) && restart.hasChangedSpec && restart.memoryLimit)
+    return l10n.t('OOMKilled (the limit is now {0})', restart.memoryLimit);
   return restartCause(restart)?.summary ?? l10n.t('{0}, exit code {1}', restart.reason, restart.exitCode);
 }
 
 /** Returns the cause of a restart if the pod's status alone proves it. */
 export function restartCause(restart: Restart): Cause | undefined {
-  if (!isMemoryKill(restart)) return undefined;
+  if (!isMemoryKill(restart) || restart.hasChangedSpec) return undefined;
   const object = { kind: 'Container', name: restart.container } as const;
   return lookUpCause(found('out-of-memory', { limit: restart.memoryLimit }, '', object));
 }

@@ -124,7 +124,7 @@ for (const kind of ['StatefulSet', 'DaemonSet'] as const) {
     const second = [
       'Revision 2',
       'main: env[MODE].value slow → fast',
-      'main: env[DB_PASSWORD].value',
+      'main: env[DB_PASSWORD].value changed',
       'Change cause: Use DB_PASSWORD=***',
     ].join(' | ');
     await page.until((shown) => {

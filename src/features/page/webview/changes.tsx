@@ -52,7 +52,7 @@ function Line({ line, fix }: { line: ChangeLine; fix: Button | undefined }) {
             <p class="soft">{l10n.t('Next step: {0}', remedy)}</p>
             {fix && (
               <button
-                aria-label={`${fix.title}: ${title}`}
+                aria-label={`${fix.title}: ${[title, ...lines].join(', ')}`}
                 onClick={() => send({ type: 'run', command: fix.command, member: id })}
               >
                 {fix.title}

@@ -51,7 +51,7 @@ test('shows old and new values, with the checksums of a chart last', () => {
   const before = revision(1, { env: { MODE: 'slow' }, annotations: { checksum: 'a' } });
   const after = revision(2, { image: 'db:2', env: { MODE: 'fast' }, annotations: { checksum: 'b' } });
   assert.deepEqual(linesOf(before, after), [
-    ['main: image db:1 → db:2', 'main: env[MODE].value slow → fast', 'annotations.checksum'],
+    ['main: image db:1 → db:2', 'main: env[MODE].value slow → fast', 'annotations.checksum changed'],
     ['main: image db:1'],
   ]);
 });
@@ -77,10 +77,25 @@ test('masks credentials in values and in a change cause', () => {
   assert.doesNotMatch(lines.join(), /-pass\d/);
 });
 
+test('hides logins and keys under names that say nothing', () => {
+  const env = {
+    REPO: 'https://s3cretT0ken99@git.example.com/a.git',
+    ORACLE: 'scott/tiger@db',
+    LICENSE: 'eu01xx2f9c41d7b03a8e65c1d9047fb2a6e3NRAL',
+    GOSSIP: 'pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=',
+    PEERS: 'db-0.db.shop.svc.cluster.local:5432',
+  };
+  const [lines = []] = linesOf(revision(1), revision(2, { env }));
+  assert.deepEqual(
+    lines.filter((line) => !line.endsWith('.value added')),
+    [`main: env[PEERS].value ${env.PEERS} added`],
+  );
+});
+
 test("shows a change cause only where it differs from the previous revision's", () => {
   const causesOf = (first: number, ...causes: readonly string[]) =>
-    linesOf(...causes.map((cause, i) => revision(first + i, { image: `db:${i}`, cause }))).map(
-      (lines) => lines[1],
+    linesOf(...causes.map((cause, i) => revision(first + i, { image: `db:${i}`, cause }))).map((lines) =>
+      lines.find((line) => line.startsWith('Change cause')),
     );
   assert.deepEqual(causesOf(1, 'install', 'install', 'fix'), [
     'Change cause: fix',

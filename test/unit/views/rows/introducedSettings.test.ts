@@ -112,6 +112,14 @@ test('still warns of upgraded data if a container may have run', () => {
   assert.match(cause.facts?.join() ?? '', /safe only if the new template has upgraded no data/);
 });
 
+test("doesn't warn of upgraded data if no container has started", () => {
+  const state = { waiting: { reason: 'ErrImagePull', message: 'pull "web:2": not found' } };
+  const status = { containerStatuses: [{ name: 'main', ready: false, restartCount: 0, state }] };
+  const { cause } = explain({ ready: false, status }, main(), main({ image: 'web:2' }));
+  assert.equal(cause.command, 'rollBack');
+  assert.doesNotMatch([cause.remedy, ...(cause.facts ?? [])].join(), /upgraded/);
+});
+
 test('ignores the revisions of an earlier generation', () => {
   assert.equal(explain(noCpu, cpu('1'), cpu('20'), { generation: 0 }).setting, undefined);
 });

@@ -86,6 +86,7 @@ test('a write is a change only if it can have changed the template', () => {
     return show(set, [pod('web-0', set, podOptions)]).description;
   };
   assert.equal(textOf(written(3), { created: 3 * HOUR }), '1/1 ready · changed 3h ago');
+  assert.equal(textOf(written(3), { created: 5 * HOUR }), '1/1 ready · changed 3h ago', 'a second write');
   assert.equal(textOf(written(24), { created: HOUR }), '1/1 ready');
   assert.equal(textOf(written(3), { created: WEEK }), '1/1 ready', 'the pod is current, and older');
   assert.equal(textOf(written(3, 1), { created: HOUR }), '1/1 ready', 'the spec has never changed');
@@ -95,6 +96,17 @@ test('a write is a change only if it can have changed the template', () => {
     status: { updateRevision: 'r2' },
   };
   assert.match(textOf(waiting, { created: WEEK }), /changed 3h ago$/);
+});
+
+test('a kill for memory has no fix once the pod has been resized', () => {
+  const resized = {
+    ...pod('web-0', quiet, withStatuses(ended('OOMKilled', 1))),
+    hasChangedSpec: true as const,
+  };
+  const { row, tooltip } = show(quiet, [resized]);
+  assert.match(tooltip.join(), /OOMKilled \(the limit is now 64Mi\)/);
+  assert.equal(row.recent?.type, 'restart');
+  assert.equal(pageCause({ ...row, listedRestart: row.recent }), undefined);
 });
 
 test('a new set is created, unless it has adopted its pods', () => {

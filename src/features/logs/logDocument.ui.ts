@@ -1,180 +1,144 @@
 import * as vscode from 'vscode';
 import type { Disposable } from '../../base/disposable.ts';
 import type { Clock } from '../../base/timers.ts';
-import { latestLines, type LogPart, SHOWN } from './logs.ts';
-
-/** The minimum time between updates, and how long to wait for VS Code to process one, in ms. */
-const UPDATE = { interval: 100, timeout: 2_000 };
+import { latestLines, type LogPart, SHOWN, type ShownLine } from './logs.ts';
 
 /**
- * VS Code applies only the difference to a text of up to this many characters. It replaces a longer one as a
- * whole, which takes several frames.
+ * The pause (ms) after an update is a multiple of the time that it took, so that the window has time for
+ * other work. VS Code replaces a long text as a whole, which takes much longer than appending to a short one.
  */
-const DIFFED_CHARACTERS = 100_000;
+const PAUSE = { least: 100, factor: 4, most: 5_000 };
 
-/**
- * A log is busy once it has grown for `after` ms without a pause of `gap` ms. Its text is then cut to `kept`
- * whenever it gets too long for a cheap update. All lines return after `quiet` ms without a new one.
- */
-const BUSY = { after: 500, gap: 300, quiet: 2_000, kept: { lines: 300, characters: 40_000 } };
-
-/** The maximum delay (ms) before VS Code reports the scrolling caused by dropped lines. */
+/** The maximum delay (ms) before VS Code reports the scrolling caused by a change of the text. */
 const SCROLL_DELAY_MS = 20;
 
-/** If an editor shows at most this many last lines, revealing the end scrolls up. */
+/** If an editor shows at most this many last lines, revealing the end can scroll up. */
 const OVERSCROLLED_LINES = 7;
-
-/** The number of consecutive lines that identify a position. */
-const ANCHOR_LINES = 3;
 
 interface View {
   readonly top: number;
   readonly isFollowing: boolean;
+  /** True from when the lines of a reader have moved until the editor has scrolled to them. */
+  readonly isMoving?: true;
 }
 
-/** Shows the latest lines of a log in a read-only document. Editors can follow the end of the log. */
+interface Text {
+  readonly lines: readonly ShownLine[];
+  /** The first line after the heading. */
+  readonly first?: ShownLine;
+  readonly isNewView?: boolean;
+}
+
+interface Deps {
+  readonly clock: Clock;
+  /** The lines that always stay at the top. */
+  readonly heading: readonly string[];
+  /** The line to show while the log has none. */
+  readonly placeholder: string;
+  /** Makes VS Code ask for the text again, unless it is still opening the document. */
+  readonly update: () => void;
+  /** Returns the visible editors of the document. */
+  readonly editors: () => readonly vscode.TextEditor[];
+}
+
+/**
+ * Shows the latest lines of a log in a read-only document. An editor either follows the end of the log, or
+ * has a reader, whose lines stay in view.
+ */
 export class LogDocument {
-  readonly #clock: Clock;
-  readonly #heading: readonly string[];
-  readonly #update: () => void;
+  readonly #deps: Deps;
   /** Keyed by column, because VS Code creates a new editor whenever a tab is shown again. */
   readonly #views = new Map<vscode.ViewColumn | undefined, View>();
-  /** The first line to show in each column after the text was replaced. */
-  readonly #anchors = new Map<vscode.ViewColumn | undefined, number>();
-  #lines: readonly string[] = [];
-  /** The number of first lines that the text leaves out while the log is busy. */
-  #hidden = 0;
-  /** When the log began to grow without a pause, and when it last did. */
-  #growth = { since: 0, at: -Infinity };
-  #quietTimer: Disposable | undefined;
-  /** The number of lines that were dropped or hidden since the text was replaced. */
-  #dropped = 0;
+  #lines: readonly ShownLine[] = [];
   #isPartial = false;
   #caveat: string | undefined;
+  /** What has changed since VS Code last asked for the text. */
+  #pending: 'lines' | 'view' | undefined;
+  /** The text in the editors. */
+  #shown: Text = { lines: [] };
+  /** The update that is on its way, until the window has also scrolled. */
+  #sent: (Text & { readonly at: number }) | undefined;
+  /** When the text last changed, and by how many lines that can scroll an editor up. */
+  #change = { at: -Infinity, lines: 0 };
+  #pauseEndsAt = -Infinity;
   #timer: Disposable | undefined;
-  /** The text that VS Code requested last. `dropped` is the value of `#dropped` for this text. */
-  #given = { isProcessed: true, isCurrent: true, dropped: 0, lines: [] as readonly string[] };
-  #processedAt = -Infinity;
-  /** The number of lines in the text that VS Code processed last. */
-  #lineCount = 0;
-  /** The value of `#dropped` for the text that the editors show, and when that value last changed. */
-  #shown = { dropped: 0, at: -Infinity };
-  /** The editor of each request to scroll that may not have taken effect yet. */
+  /** The editor of each request to show the end that may not have taken effect yet. */
   readonly #scrolling: vscode.TextEditor[] = [];
 
-  /** `heading` always stays at the top. `update` makes VS Code ask for the text again. */
-  constructor(clock: Clock, heading: readonly string[], update: () => void) {
-    this.#clock = clock;
-    this.#heading = heading;
-    this.#update = update;
+  constructor(deps: Deps) {
+    this.#deps = deps;
   }
 
-  get isEmpty(): boolean {
-    return this.#lines.length === 0;
+  /** The {@link ShownLine.end} of the last line in the editors, if newer lines wait for a reader. */
+  get heldAt(): number | undefined {
+    return this.#isHeld() ? this.#shown.lines.findLast(({ end }) => end < Infinity)?.end : undefined;
   }
 
-  /** Returns the text for VS Code. */
-  give(): string {
+  /** Returns the text for VS Code. `present` is the document's text, unless VS Code is opening it. */
+  give(present?: string): string {
+    const { clock, heading, placeholder } = this.#deps;
     const omitted = vscode.l10n.t(
       'Earlier lines omitted. Pause the log to see more, or save it to get all loaded lines. Select Log Time Range loads older ones.',
     );
     const head = this.#caveat === undefined ? omitted : `${this.#caveat} ${omitted}`;
-    const lines = this.#heading.concat(
-      this.#isPartial || this.#hidden > 0 ? [`[${head}]`] : [],
-      this.#lines.slice(this.#hidden),
-    );
-    this.#given = { isProcessed: false, isCurrent: true, dropped: this.#dropped, lines };
-    return lines.map((line) => `${line}\n`).join('');
+    const [first] = this.#lines;
+    const lines = heading
+      .concat(this.#isPartial ? [`[${head}]`] : [], first ? [] : [placeholder])
+      .map((text) => ({ text, end: 0 }))
+      .concat(this.#lines);
+    // VS Code would replace half of a surrogate pair, and the texts would then never be equal.
+    const text = lines.map((line) => `${line.text.toWellFormed()}\n`).join('');
+    const given = { lines, first, isNewView: this.#pending === 'view', at: clock.now() };
+    this.#pending = undefined;
+    // VS Code reports only a text that differs.
+    this.#sent = present === undefined || present === text ? undefined : given;
+    if (!this.#sent) this.#shown = given;
+    return text;
   }
 
   /** Appends or replaces whole lines. */
-  add({ text, starts, isNewView, caveat }: LogPart): void {
+  add({ text, ends, starts, isNewView, caveat }: LogPart): void {
     if (starts || caveat) this.#caveat = caveat;
-    const added = text.split('\n').slice(0, -1);
-    if (isNewView) {
-      this.#replace(added, starts === 'later');
-      return;
-    }
+    const added = text
+      .split('\n')
+      .slice(0, -1)
+      .map((line, i) => ({ text: line, end: ends?.[i] ?? Infinity }));
     const lines = starts ? added : this.#lines.concat(added);
-    const kept = latestLines(lines, SHOWN);
-    const from = lines.length - kept.length;
-    const removed = from + (starts ? this.#lines.length : 0);
-    this.#dropped += Math.max(0, removed - this.#hidden);
-    this.#hidden = Math.max(0, this.#hidden - removed);
-    this.#isPartial = starts === 'later' || from > 0 || (this.#isPartial && !starts);
-    this.#lines = kept;
-    this.#noteGrowth();
-    this.#given.isCurrent = false;
+    this.#lines = isNewView ? lines : latestLines(lines, SHOWN);
+    this.#isPartial = (starts ? starts === 'later' : this.#isPartial) || this.#lines.length < lines.length;
+    this.#pending = isNewView ? 'view' : (this.#pending ?? 'lines');
     this.#schedule();
   }
 
-  #noteGrowth(): void {
-    const now = this.#clock.now();
-    this.#growth = { since: now - this.#growth.at < BUSY.gap ? this.#growth.since : now, at: now };
-    this.#quietTimer?.dispose();
-    this.#quietTimer = this.#clock.after(BUSY.quiet, () => {
-      if (this.#hidden === 0) return;
-      this.#hide(0);
-      this.#given.isCurrent = false;
+  /** Call this after the document has changed. */
+  changed(): void {
+    const { clock, editors } = this.#deps;
+    const [before, sent] = [this.#shown, this.#sent];
+    if (!sent) return;
+    this.#shown = sent;
+    const last = before.lines.length - 1;
+    // In a new view, all lines may wrap differently.
+    const moved = sent.isNewView ? Infinity : last - (findLine(before, last, sent) ?? -Infinity);
+    this.#change = { at: clock.now(), lines: moved };
+    for (const [column, view] of this.#views) {
+      if (view.isFollowing) continue;
+      const top = findLine(before, view.top, sent);
+      if (top === undefined) this.#views.delete(column);
+      else if (top !== view.top || sent.isNewView) this.#views.set(column, { ...view, top, isMoving: true });
+    }
+    for (const editor of editors()) this.#scroll(editor, sent.lines.length < before.lines.length);
+    afterWindow(() => {
+      const pause = (clock.now() - sent.at) * PAUSE.factor;
+      this.#pauseEndsAt = clock.now() + Math.min(PAUSE.most, Math.max(PAUSE.least, pause));
+      if (this.#sent === sent) this.#sent = undefined;
       this.#schedule();
     });
   }
 
-  /** Cuts only a text that is already too long, because VS Code is slow to find so large a difference. */
-  #cutIfBusy(): void {
-    const { since, at } = this.#growth;
-    if (at - since < BUSY.after || this.#clock.now() - at >= BUSY.gap) return;
-    const characters = this.#given.lines.reduce((sum, line) => sum + line.length + 1, 0);
-    if (characters > DIFFED_CHARACTERS)
-      this.#hide(this.#lines.length - latestLines(this.#lines, BUSY.kept).length);
-  }
-
-  #hide(count: number): void {
-    this.#dropped += count - this.#hidden;
-    this.#hidden = count;
-  }
-
-  /** Replaces all lines now. Editors that don't follow the log keep their first visible line. */
-  #replace(lines: readonly string[], isPartial: boolean): void {
-    this.#anchors.clear();
-    for (const [column, view] of this.#views) {
-      if (view.isFollowing) continue;
-      const top = Math.max(view.top, this.#heading.length);
-      const at = findLines(lines, this.#given.lines.slice(top, top + ANCHOR_LINES));
-      if (at < 0) this.#views.delete(column);
-      else this.#anchors.set(column, at + Math.min(view.top, this.#heading.length) + (isPartial ? 1 : 0));
-    }
-    this.#shown.dropped = -1;
-    this.#lines = lines;
-    this.#hidden = 0;
-    this.#dropped = 0;
-    this.#isPartial = isPartial;
-    // VS Code ignores the update if it is still opening the document. `processed` then repeats it.
-    this.#given.isCurrent = false;
-    this.#timer?.dispose();
-    this.#timer = undefined;
-    this.#update();
-  }
-
-  /** Call this after the document has changed or editors were opened. Scrolls those that follow the log. */
-  processed(editors: readonly vscode.TextEditor[]): void {
-    this.#given.isProcessed = true;
-    this.#processedAt = this.#clock.now();
-    const { dropped, lines } = this.#given;
-    const hasShrunk = lines.length < this.#lineCount;
-    this.#lineCount = lines.length;
-    if (dropped !== this.#shown.dropped) this.#shown = { dropped, at: this.#clock.now() };
-    this.#timer?.dispose();
-    this.#timer = undefined;
+  /** Call this when the visible editors have changed. */
+  editorsChanged(): void {
+    for (const editor of this.#deps.editors()) this.#scroll(editor);
     this.#schedule();
-    for (const editor of editors) {
-      const anchor = this.#anchors.get(editor.viewColumn);
-      const view = this.#views.get(editor.viewColumn) ?? { top: topOf(editor), isFollowing: true };
-      this.#views.set(editor.viewColumn, { ...view, top: anchor ?? view.top });
-      if (anchor !== undefined) reveal(editor, anchor, vscode.TextEditorRevealType.AtTop);
-      else if (view.isFollowing) this.#revealEnd(editor, hasShrunk && isOverscrolled(editor, topOf(editor)));
-    }
-    this.#anchors.clear();
   }
 
   /**
@@ -185,21 +149,40 @@ export class LogDocument {
   scrolled(editor: vscode.TextEditor): void {
     const top = topOf(editor);
     const bottom = editor.visibleRanges.at(-1)?.end.line ?? 0;
-    const now = this.#clock.now();
-    const before = this.#views.get(editor.viewColumn) ?? { top, isFollowing: true };
+    const before = this.#viewOf(editor);
+    if (before.isMoving) return;
     const isAtEnd = bottom >= editor.document.lineCount - 2;
     // Undo a request to show the end that took effect after the user scrolled up.
     if (!before.isFollowing && top > before.top && this.#scrolling.includes(editor)) {
       reveal(editor, before.top, vscode.TextEditorRevealType.AtTop);
       return;
     }
-    const isScrolledUp = top < before.top && now - this.#shown.at > SCROLL_DELAY_MS;
+    const moved = this.#deps.clock.now() - this.#change.at > SCROLL_DELAY_MS ? 0 : this.#change.lines;
     const isFollowing =
       (isAtEnd && (top > before.top || isHeldAtEnd(editor, before.top))) ||
-      (before.isFollowing && !isScrolledUp);
+      (before.isFollowing && top >= before.top - moved);
     this.#views.set(editor.viewColumn, { top, isFollowing });
     if (isFollowing && !isAtEnd) this.#revealEnd(editor);
     if (isFollowing) this.#schedule();
+  }
+
+  #viewOf(editor: vscode.TextEditor): View {
+    return this.#views.get(editor.viewColumn) ?? { top: topOf(editor), isFollowing: true };
+  }
+
+  /** Scrolls to the end of the log, or to the lines of a reader. */
+  #scroll(editor: vscode.TextEditor, hasShrunk = false): void {
+    const view = this.#viewOf(editor);
+    const column = editor.viewColumn;
+    this.#views.set(column, view);
+    if (view.isFollowing) this.#revealEnd(editor, hasShrunk && isOverscrolled(editor, topOf(editor)));
+    if (!view.isMoving) return;
+    // This is exact only without sticky scroll and surrounding lines, which package.json turns off for logs.
+    reveal(editor, view.top, vscode.TextEditorRevealType.AtTop);
+    afterWindow(() => {
+      if (this.#views.get(column) === view)
+        this.#views.set(column, { top: topOf(editor), isFollowing: false });
+    });
   }
 
   /** If the editor is past its text, the end counts as visible. Only centering it then scrolls back. */
@@ -210,25 +193,31 @@ export class LogDocument {
       editor.document.lineCount - 1,
       isPastText ? vscode.TextEditorRevealType.InCenter : undefined,
     );
-    // `revealRange` returns no promise. The window handles requests in order, so it has scrolled when it
-    // responds to the next one.
-    const done = (): void => void this.#scrolling.shift();
-    vscode.commands.executeCommand('noop').then(done, done);
+    afterWindow(() => void this.#scrolling.shift());
+  }
+
+  /** Returns whether an update would drop first lines, which moves the others, while a user reads them. */
+  #isHeld(): boolean {
+    const { first } = this.#shown;
+    if (this.#pending !== 'lines' || !first || first === this.#lines[0]) return false;
+    const visible = this.#deps.editors().map((editor) => this.#viewOf(editor));
+    return (visible.length > 0 ? visible : [...this.#views.values()]).some((view) => !view.isFollowing);
   }
 
   #schedule(): void {
-    if (this.#given.isCurrent) return;
-    const idle = this.#clock.now() - this.#processedAt;
-    const wait = this.#given.isProcessed ? Math.max(0, UPDATE.interval - idle) : UPDATE.timeout;
-    this.#timer ??= this.#clock.after(wait, () => {
-      this.#timer = undefined;
-      // Dropping lines would move the text while a user reads it.
-      const views = [...this.#views.values()];
-      const isFollowed = views.length === 0 || views.some((view) => view.isFollowing);
-      if (views.every((view) => view.isFollowing)) this.#cutIfBusy();
-      if (isFollowed || this.#given.dropped === this.#dropped) this.#update();
+    const { clock, update } = this.#deps;
+    this.#timer?.dispose();
+    if (!this.#pending || this.#sent) return;
+    const wait = this.#pending === 'view' ? 0 : this.#pauseEndsAt - clock.now();
+    this.#timer = clock.after(Math.max(0, wait), () => {
+      if (!this.#sent && !this.#isHeld()) update();
     });
   }
+}
+
+/** Runs `done` when the window has handled all earlier requests, such as `revealRange`, which has no promise. */
+function afterWindow(done: () => void): void {
+  vscode.commands.executeCommand('noop').then(done, done);
 }
 
 function topOf(editor: vscode.TextEditor): number {
@@ -251,9 +240,17 @@ function reveal(editor: vscode.TextEditor, line: number, type?: vscode.TextEdito
   editor.revealRange(new vscode.Range(line, 0, line, 0), type);
 }
 
-/** Returns the last position of `wanted` in `lines`, or -1. */
-function findLines(lines: readonly string[], wanted: readonly string[]): number {
-  let at = lines.length - wanted.length;
-  while (at >= 0 && !wanted.every((line, i) => lines[at + i] === line)) at--;
-  return at;
+/**
+ * Returns where a line of one text is in another, or the next line if a filter hides it. Returns undefined if
+ * the other text has dropped the line, or has none after it.
+ */
+function findLine(from: Text, line: number, to: Text): number | undefined {
+  const isStored = ({ end }: ShownLine): boolean => end > 0 && end < Infinity;
+  // A notice keeps its distance from the nearest line.
+  const anchor = from.lines.slice(line).find(isStored) ?? from.lines.findLast(isStored);
+  if (!anchor) return undefined;
+  const at = to.lines.findIndex((other) => isStored(other) && other.end >= anchor.end);
+  if (at < 0) return undefined;
+  if (to.lines[at]?.end !== anchor.end) return to.lines.find(isStored) === to.lines[at] ? undefined : at;
+  return Math.max(0, at + line - from.lines.findIndex(({ end }) => end === anchor.end));
 }

@@ -4,13 +4,13 @@ import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
-import { filterProblem, parseFilter } from './logs.ts';
+import { filterProblem, parseFilter, type ShownLine } from './logs.ts';
 import { beginEntry, type Entry, withCertainLine, withProbableLine } from './stackTraces.ts';
 
 /** The time limit (ms) for one search. */
 const TIMEOUT = 3_000;
 
-export interface StoredLine {
+export interface StoredLine extends Pick<ShownLine, 'end'> {
   /** The pod's name and a space, or '' unless logs are merged. */
   readonly name: string;
   /** Empty for a notice, and for the rest of a long line. */

@@ -103,8 +103,8 @@ export class LogStream implements Disposable {
     }
   }
 
-  show(view: LogView): Promise<void> {
-    return this.#viewer.show(view);
+  show(view: LogView, end?: number): Promise<void> {
+    return this.#viewer.show(view, end);
   }
 
   save(path: string): Promise<void> {

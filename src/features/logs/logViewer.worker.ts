@@ -13,15 +13,13 @@ import {
   type StoredLine,
 } from './logFilter.worker.ts';
 import { CONTINUED, type LogLine, parseLine } from './logLines.ts';
-import { latestLines, type LogPart, type LogView, SHOWN } from './logs.ts';
+import { latestLines, type LogPart, type LogView, SHOWN, type ShownLine } from './logs.ts';
 
 /**
  * The pause (ms) after a part. It grows with the part, so that a flood of lines leaves time to read the logs.
  * The editor adds its own pause: see logDocument.ui.ts.
  */
 const PAUSE = { least: 40, perLine: 0.5, most: 500 };
-/** The maximum size of one update. Nobody can read more, and it would slow down the editor. */
-const PART = { lines: 1_000, characters: 1 << 20 };
 const PAUSED = { lines: 50_000, characters: 8 << 20 };
 
 /** The maximum number of characters in a line. VS Code doesn't render the rest. */
@@ -46,10 +44,13 @@ interface Shown {
   sent?: number;
   /** The matches that lines after `sent` can continue. */
   continuations?: Continuations;
-  /** True if lines were skipped because too many arrived at once. */
-  isBehind?: boolean;
   /** True if the view has stopped showing new lines, because it is paused or its filter has failed. */
   isStopped?: boolean;
+}
+
+/** `starts` says that the lines replace the editor's, as in a {@link LogPart}. */
+interface Found extends Pick<LogPart, 'starts'> {
+  readonly lines: readonly ShownLine[];
 }
 
 /** Stores the lines of a log, and sends the editor the latest lines that match the user's filter. */
@@ -78,11 +79,14 @@ export class LogViewer implements Disposable {
     this.#sendSoon();
   }
 
-  /** Applies a view to stored and future lines. @throws UserError for an invalid filter */
-  async show(view: LogView): Promise<void> {
+  /**
+   * Applies a view to stored and future lines. If it pauses the log, it stops at the offset `end`.
+   * @throws UserError for an invalid filter
+   */
+  async show(view: LogView, end = this.#deps.file.end): Promise<void> {
     const filter = compileFilter(view.filter, this.#deps.clock);
     this.#shown?.filter?.dispose();
-    const pausedAt = this.#shown?.pausedAt ?? this.#deps.file.end;
+    const pausedAt = this.#shown?.pausedAt ?? end;
     this.#shown = { view, filter, ...(view.paused ? { pausedAt } : {}) };
     await this.flush();
   }
@@ -93,11 +97,11 @@ export class LogViewer implements Disposable {
     const { view } = this.#shown;
     const filter = compileFilter(view.filter, this.#deps.clock);
     try {
-      yield filterNotice(view);
+      yield joinLines(filterNotice(view));
       const continuations = new Continuations();
       for await (const records of this.#deps.file.forwards()) {
         if (!records) yield `[${l10n.t('Earlier lines are no longer stored.')}]\n`;
-        const lines = this.#parse(records ?? [], view);
+        const lines = this.#parse(records ?? [], view, 0);
         yield joinLines(format(filter ? continuations.select(await filter.search(lines)) : lines, view));
       }
     } finally {
@@ -141,53 +145,46 @@ export class LogViewer implements Disposable {
     if (!shown || shown.isStopped) return;
     const { paused } = shown.view;
     const isNewView = shown.sent === undefined;
-    const limit = paused ? PAUSED : SHOWN;
-    let part: LogPart;
+    let found: Found;
     try {
-      part = await (isNewView ? this.#find(shown, 0, limit) : this.#next(shown));
+      found = await this.#find(shown, paused ? PAUSED : SHOWN);
       shown.isStopped = paused;
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      part = { text: `[${error.message} ${error.remedy}]\n`, ...(isNewView ? { starts: 'first' } : {}) };
+      found = {
+        lines: [notice(`${error.message} ${error.remedy}`)],
+        starts: isNewView ? 'first' : undefined,
+      };
       shown.isStopped = true;
     }
-    const pause = shown.isBehind ? PAUSE.most : (part.text.split('\n').length - 1) * PAUSE.perLine;
+    const { starts } = found;
+    const pause = found.lines.length * PAUSE.perLine;
     this.#pauseEndsAt = this.#deps.clock.now() + Math.min(PAUSE.most, Math.max(PAUSE.least, pause));
     // Another view may have been requested in the meantime.
-    if (shown !== this.#shown || (part.text === '' && !isNewView)) return;
-    const head = part.starts ? filterNotice(shown.view) : '';
-    const foot = paused ? `[${l10n.t('Paused. Use Resume Log to show new lines.')}]\n` : '';
-    await this.#deps.send({ ...part, text: head + part.text + foot, isNewView });
+    if (shown !== this.#shown || (found.lines.length === 0 && !isNewView)) return;
+    const lines = (starts ? filterNotice(shown.view) : []).concat(
+      found.lines,
+      paused ? [notice(l10n.t('Paused. Use Resume Log to show new lines.'))] : [],
+    );
+    const ends = lines.map(({ end }) => end).filter(Number.isFinite);
+    await this.#deps.send({ text: joinLines(lines), ends, starts, isNewView });
   }
 
-  /**
-   * Returns the next part for the editor. If too many lines arrive at once, the part contains only the latest
-   * lines. Once the editor has caught up, the next part contains the whole text, including the skipped lines.
-   */
-  async #next(shown: Shown): Promise<LogPart> {
-    const wasBehind = shown.isBehind;
-    const { text, starts } = await this.#find(shown, shown.sent ?? 0, PART);
-    shown.isBehind = starts === 'later';
-    if (shown.isBehind) this.#sendSoon();
-    else if (wasBehind) return this.#find(shown, 0, SHOWN);
-    return shown.isBehind ? { text, starts: 'later' } : { text };
-  }
-
-  /** Returns the latest matching lines after an offset. */
-  async #find(shown: Shown, begin: number, limit: typeof SHOWN): Promise<LogPart> {
+  /** Returns the latest matching lines that the editor hasn't received. */
+  async #find(shown: Shown, limit: typeof SHOWN): Promise<Found> {
     const { file, isMerged } = this.#deps;
     const mark = isMerged ? CONTINUED : '';
-    const end = shown.pausedAt ?? file.end;
-    shown.sent = end;
-    let lines: readonly string[] = [];
-    for await (const selected of this.#selectBackwards(shown, begin, end)) {
+    const begin = shown.sent;
+    shown.sent = shown.pausedAt ?? file.end;
+    let lines: readonly ShownLine[] = [];
+    for await (const selected of this.#selectBackwards(shown, begin ?? 0, shown.sent)) {
       const found = format(selected, shown.view)
-        .flatMap((line) => cutLine(line, LONGEST_LINE, mark))
+        .flatMap(({ text, end }) => cutLine(text, LONGEST_LINE, mark).map((piece) => ({ text: piece, end })))
         .concat(lines);
       lines = latestLines(found, limit);
-      if (lines.length < found.length) return { text: joinLines(lines), starts: 'later' };
+      if (lines.length < found.length) return { lines, starts: 'later' };
     }
-    return { text: joinLines(lines), starts: begin === 0 && file.isCut ? 'later' : 'first' };
+    return begin === undefined ? { lines, starts: file.isCut ? 'later' : 'first' } : { lines };
   }
 
   /** Yields the lines that pass the filter in batches, newest first. */
@@ -201,8 +198,10 @@ export class LogViewer implements Disposable {
       shown.continuations = atEnd ??= earlier;
       return earlier.select(batch);
     };
+    let batchBegin = end;
     for await (const records of this.#deps.file.backwards(begin, end)) {
-      const lines = this.#parse(records, view);
+      batchBegin -= records.reduce((sum, record) => sum + storedSize(record), 0);
+      const lines = this.#parse(records, view, batchBegin);
       if (!filter) {
         yield lines;
         continue;
@@ -214,12 +213,21 @@ export class LogViewer implements Disposable {
     if (waiting) yield selectAfter(atBegin, waiting);
   }
 
-  #parse(records: readonly string[], { raw }: LogView): readonly StoredLine[] {
+  #parse(records: readonly string[], { raw }: LogView, begin: number): readonly StoredLine[] {
+    let end = begin;
     return records.map((record) => {
-      const end = record.indexOf('\t');
-      const name = this.#deps.isMerged && end > 0 ? `${record.slice(0, end)} ` : '';
-      const { time, text } = parseLine(record.slice(end + 1));
-      return { name, time, original: text, text: raw ? text : formatJsonLine(text), isNotice: end === 0 };
+      end += storedSize(record);
+      const tab = record.indexOf('\t');
+      const name = this.#deps.isMerged && tab > 0 ? `${record.slice(0, tab)} ` : '';
+      const { time, text } = parseLine(record.slice(tab + 1));
+      return {
+        name,
+        time,
+        original: text,
+        text: raw ? text : formatJsonLine(text),
+        isNotice: tab === 0,
+        end,
+      };
     });
   }
 }
@@ -228,14 +236,25 @@ export function cannotStore({ message }: Error): UserError {
   return new UserError({ code: 'invalid', message: l10n.t("Can't store the log: {0}", message) });
 }
 
-function format(lines: readonly StoredLine[], { timestamps }: LogView): readonly string[] {
-  return lines.map(({ name, time, text }) => (timestamps && time ? `${name}${time} ${text}` : name + text));
+function format(lines: readonly StoredLine[], { timestamps }: LogView): readonly ShownLine[] {
+  return lines.map(({ name, time, text, end }) => ({
+    text: timestamps && time ? `${name}${time} ${text}` : name + text,
+    end,
+  }));
 }
 
-function filterNotice({ filter }: LogView): string {
-  return filter === '' ? '' : `[${l10n.t('Filter: {0}', filter)}]\n`;
+function storedSize(record: string): number {
+  return Buffer.byteLength(record) + 1;
 }
 
-function joinLines(lines: readonly string[]): string {
-  return lines.length === 0 ? '' : `${lines.join('\n')}\n`;
+function filterNotice({ filter }: LogView): readonly ShownLine[] {
+  return filter === '' ? [] : [notice(l10n.t('Filter: {0}', filter), 0)];
+}
+
+function notice(text: string, end = Infinity): ShownLine {
+  return { text: `[${text}]`, end };
+}
+
+function joinLines(lines: readonly ShownLine[]): string {
+  return lines.map(({ text }) => `${text}\n`).join('');
 }

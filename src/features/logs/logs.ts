@@ -169,8 +169,19 @@ export function filterProblem(filter: string): string | undefined {
   }
 }
 
+export interface ShownLine {
+  readonly text: string;
+  /**
+   * The offset after the line in the stored log, which identifies it in every view. The pieces of a long line
+   * share it. It is 0 for a notice before the lines, and Infinity for one after them.
+   */
+  readonly end: number;
+}
+
 export interface LogPart {
   readonly text: string;
+  /** The {@link ShownLine.end} of each line of `text`. Notices after the last line need none. */
+  readonly ends?: readonly number[];
   /** If present, `text` replaces the whole log. `later` means that earlier lines are omitted. */
   readonly starts?: 'first' | 'later';
   /** True if the user has changed the view. The text is then shown immediately. */
@@ -203,11 +214,11 @@ function parseTime(text: string, base: number, days = 0): number {
 /** The maximum size of the text in the editor. The character limit matters only for very long lines. */
 export const SHOWN = { lines: 5_000, characters: 2 << 20 };
 
-export function latestLines(lines: readonly string[], limit: typeof SHOWN): readonly string[] {
+export function latestLines(lines: readonly ShownLine[], limit: typeof SHOWN): readonly ShownLine[] {
   const first = Math.max(0, lines.length - limit.lines);
   let from = lines.length;
   for (let size = 0; from > first; from--) {
-    size += lines[from - 1]?.length ?? 0;
+    size += lines[from - 1]?.text.length ?? 0;
     if (size > limit.characters) break;
   }
   return from === 0 ? lines : lines.slice(from);

@@ -46,7 +46,7 @@ export class PodLogs {
     this.#folder = folder;
     vscode.workspace.registerTextDocumentContentProvider(logScheme, {
       onDidChange: this.#changed.event,
-      provideTextDocumentContent: (uri) => textOf(this.#logs.get(uri.toString())),
+      provideTextDocumentContent: (uri) => textOf(uri, this.#logs.get(uri.toString())),
     });
     this.#followEditors();
     worker.on(logData, ({ id, ...part }) => add(this.#logs.get(id), part));
@@ -110,7 +110,7 @@ export class PodLogs {
     // The next command may run before the worker responds.
     log.view = view;
     try {
-      await this.#worker.request(logRequests.viewLog, { id: uri.toString(), view });
+      await this.#worker.request(logRequests.viewLog, { id: uri.toString(), view, end: log.document.heldAt });
     } catch (error) {
       if (log.view === view) log.view = before;
       throw error;
@@ -121,7 +121,14 @@ export class PodLogs {
   async #start(source: LogSource, lastExits: string | null, origin: PodLog | undefined): Promise<Tab> {
     const uri = this.#unusedUri(source);
     const id = uri.toString();
-    const document = new LogDocument(systemClock, headingOf(source.of), () => this.#changed.fire(uri));
+    const document = new LogDocument({
+      clock: systemClock,
+      heading: headingOf(source.of),
+      placeholder: `[${source.range.since ? vscode.l10n.t('No lines in the selected time range yet.') : vscode.l10n.t('Waiting for log lines…')}]`,
+      update: () => this.#changed.fire(uri),
+      editors: () =>
+        vscode.window.visibleTextEditors.filter((editor) => editor.document.uri.toString() === id),
+    });
     const view = { filter: '', timestamps: false, ...origin?.view, paused: false };
     const log = { uri, source, document, lastExits, view };
     this.#logs.set(id, log);
@@ -165,13 +172,9 @@ export class PodLogs {
   #followEditors(): void {
     const logOf = ({ uri }: vscode.TextDocument): LogDocument | undefined =>
       uri.scheme === logScheme ? this.#logs.get(uri.toString())?.document : undefined;
-    vscode.workspace.onDidChangeTextDocument(({ document }) =>
-      logOf(document)?.processed(
-        vscode.window.visibleTextEditors.filter((editor) => editor.document === document),
-      ),
-    );
-    vscode.window.onDidChangeVisibleTextEditors((editors) => {
-      for (const editor of editors) logOf(editor.document)?.processed([editor]);
+    vscode.workspace.onDidChangeTextDocument(({ document }) => logOf(document)?.changed());
+    vscode.window.onDidChangeVisibleTextEditors(() => {
+      for (const { document } of this.#logs.values()) document.editorsChanged();
     });
     vscode.window.onDidChangeTextEditorVisibleRanges(({ textEditor }) =>
       logOf(textEditor.document)?.scrolled(textEditor),
@@ -200,13 +203,12 @@ function isUpToDate(tab: Tab, wanted: LogSource, lastExits: string | null): bool
   return lastExits !== null && lastExits === tab.lastExits && tab.end?.isFinal !== false;
 }
 
-function textOf(log: Tab | undefined): string {
+function textOf(uri: vscode.Uri, log: Tab | undefined): string {
   if (!log) return `[${vscode.l10n.t('This log is no longer updated. Open it again from the pod.')}]\n`;
-  const text = log.document.give();
-  if (!log.document.isEmpty) return text;
-  return log.source.range.since
-    ? `${text}[${vscode.l10n.t('No lines in the selected time range yet.')}]\n`
-    : `${text}[${vscode.l10n.t('Waiting for log lines…')}]\n`;
+  const present = vscode.workspace.textDocuments.find(
+    (document) => document.uri.toString() === uri.toString(),
+  );
+  return log.document.give(present?.getText());
 }
 
 /** A log that has ended gets another text if its view changes. That text must not look live. */

@@ -6,7 +6,8 @@ export const logRequests = {
   openLog: request<OpenLog, void>('log/open'),
   /** Returns a text that changes whenever the pods get another previous container. Null if unknown. */
   lastExits: request<Pick<OpenLog, 'of' | 'origin'>, string | null>('log/lastExits'),
-  viewLog: request<{ id: string; view: LogView }, void>('log/view'),
+  /** A view that pauses the log stops at the offset `end`, or else at the latest line. */
+  viewLog: request<{ id: string; view: LogView; end?: number }, void>('log/view'),
   /** Writes all lines that match the log's filter to a file. */
   saveLog: request<{ id: string; path: string }, void>('log/save'),
   closeLog: request<{ id: string }, void>('log/close'),

@@ -60,7 +60,7 @@ export function serveLogs(services: Services): void {
     const session = first && sessions.findForCluster(first);
     return (session && lastExits(session, of, lineagesOf(origin))) ?? null;
   });
-  router.on(logRequests.viewLog, ({ id, view }) => logOf(id).show(view));
+  router.on(logRequests.viewLog, ({ id, view, end }) => logOf(id).show(view, end));
   router.on(logRequests.saveLog, ({ id, path }) => logOf(id).save(path));
   router.on(logRequests.closeLog, ({ id }) => close(id));
 }

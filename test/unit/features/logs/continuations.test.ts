@@ -7,7 +7,7 @@ function filtered(filter: string, texts: readonly string[]): readonly string[] {
   const isExcluding = filter.startsWith('!');
   const continuations = new Continuations();
   return texts.filter((text) => {
-    const lines = [{ name: '', time: '10:00', original: text, text, isNotice: false }];
+    const lines = [{ name: '', time: '10:00', original: text, text, isNotice: false, end: 0 }];
     const matches = [text.includes(filter.slice(isExcluding ? 1 : 0))];
     return continuations.select({ lines, matches, isExcluding }).length > 0;
   });

@@ -136,20 +136,25 @@ test('shows only the latest lines, and more of them while paused', async () => {
   assert.equal(await log.saved(), `${all.join('\n')}\nnew\n`);
 });
 
-test('shows the latest lines of a burst first, and the earlier lines afterwards', async () => {
+test('sends all lines of a burst that the editor has room for', async () => {
   using log = await viewer(false);
   await log.write('begin');
-  const burst = Array.from({ length: 3_000 }, (_, i) => `${i}\n`);
-  await log.write(...burst.map((line) => line.trim()));
-  assert.deepEqual(log.parts.at(-1), {
-    text: burst.slice(2_000).join(''),
-    starts: 'later',
-    isNewView: false,
-  });
-  await log.viewer.flush();
-  assert.deepEqual(log.parts.at(-1), { text: `begin\n${burst.join('')}`, starts: 'first', isNewView: false });
-  await log.write('end');
-  assert.deepEqual(log.parts.at(-1), { text: 'end\n', isNewView: false });
+  const burst = Array.from({ length: 6_000 }, (_, i) => `${i}`);
+  await log.write(...burst.slice(0, 3_000));
+  assert.equal(log.text(), `begin\n${burst.slice(0, 3_000).join('\n')}\n`);
+  await log.write(...burst);
+  assert.deepEqual([log.text(), log.parts.at(-1)?.starts], [`${burst.slice(1_000).join('\n')}\n`, 'later']);
+});
+
+test('identifies a line in every view, and can pause the log there', async () => {
+  using log = await viewer(false);
+  await log.write('größer');
+  await log.write('{"msg":"wanted 😀"}', ...Array<string>(200).fill('ü'.repeat(9_000)));
+  const end = log.parts.at(-1)?.ends?.[0];
+  await log.viewer.show({ ...view, filter: 'wanted', timestamps: true, raw: true });
+  assert.deepEqual(log.parts.at(-1)?.ends, [0, end]);
+  await log.viewer.show({ ...view, raw: true, paused: true }, end);
+  assert.equal(log.text(), 'größer\n{"msg":"wanted 😀"}\n[Paused. Use Resume Log to show new lines.]\n');
 });
 
 test('sends new lines soon, but pauses longer after many of them', async () => {

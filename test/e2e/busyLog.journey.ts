@@ -14,7 +14,6 @@ journey(
   {},
   async ({ window, cluster, t }) => {
     const folder = await mkdtemp(join(tmpdir(), 'kube-sets-logs-'));
-    await cluster.create('', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
     const pods = await loggingPods(cluster, namespace, folder, 1);
     let lines = 0;
     const write = (length: number): Promise<void> =>

@@ -190,6 +190,7 @@ class FakePicker {
 
 export class TabInputText {}
 export class TabInputTextDiff {}
+export const TextDocumentChangeReason = { Undo: 1, Redo: 2 };
 export const TextDocumentSaveReason = { Manual: 1 };
 export class CompletionItem {}
 export const CompletionItemKind = {};
@@ -321,9 +322,11 @@ export class WorkspaceEdit {
 
 export class Range {
   readonly start: { readonly line: number };
+  readonly end: { readonly line: number };
 
-  constructor(line: number) {
+  constructor(line: number, _character?: number, endLine = line) {
     this.start = { line };
+    this.end = { line: endLine };
   }
 }
 

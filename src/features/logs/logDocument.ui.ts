@@ -154,7 +154,7 @@ export class LogDocument {
     const isAtEnd = bottom >= editor.document.lineCount - 2;
     // Undo a request to show the end that took effect after the user scrolled up.
     if (!before.isFollowing && top > before.top && this.#scrolling.includes(editor)) {
-      reveal(editor, before.top, vscode.TextEditorRevealType.AtTop);
+      scrollTo(editor, before.top);
       return;
     }
     const moved = this.#deps.clock.now() - this.#change.at > SCROLL_DELAY_MS ? 0 : this.#change.lines;
@@ -177,8 +177,7 @@ export class LogDocument {
     this.#views.set(column, view);
     if (view.isFollowing) this.#revealEnd(editor, hasShrunk && isOverscrolled(editor, topOf(editor)));
     if (!view.isMoving) return;
-    // This is exact only without sticky scroll and surrounding lines, which package.json turns off for logs.
-    reveal(editor, view.top, vscode.TextEditorRevealType.AtTop);
+    scrollTo(editor, view.top);
     afterWindow(() => {
       if (this.#views.get(column) === view)
         this.#views.set(column, { top: topOf(editor), isFollowing: false });
@@ -188,11 +187,10 @@ export class LogDocument {
   /** If the editor is past its text, the end counts as visible. Only centering it then scrolls back. */
   #revealEnd(editor: vscode.TextEditor, isPastText = false): void {
     this.#scrolling.push(editor);
-    reveal(
-      editor,
-      editor.document.lineCount - 1,
-      isPastText ? vscode.TextEditorRevealType.InCenter : undefined,
-    );
+    // The last line is empty, and a low editor must show the end of the one before it.
+    const last = editor.document.lineCount - 1;
+    const end = new vscode.Range(Math.max(0, last - 1), Number.MAX_SAFE_INTEGER, last, 0);
+    editor.revealRange(end, isPastText ? vscode.TextEditorRevealType.InCenter : undefined);
     afterWindow(() => void this.#scrolling.shift());
   }
 
@@ -215,7 +213,7 @@ export class LogDocument {
   }
 }
 
-/** Runs `done` when the window has handled all earlier requests, such as `revealRange`, which has no promise. */
+/** Runs `done` when the window has handled all earlier requests. `revealRange` returns no promise. */
 function afterWindow(done: () => void): void {
   vscode.commands.executeCommand('noop').then(done, done);
 }
@@ -236,8 +234,9 @@ function isOverscrolled({ document }: vscode.TextEditor, top: number): boolean {
   return document.lineCount - top <= OVERSCROLLED_LINES;
 }
 
-function reveal(editor: vscode.TextEditor, line: number, type?: vscode.TextEditorRevealType): void {
-  editor.revealRange(new vscode.Range(line, 0, line, 0), type);
+/** This is exact only without sticky scroll and surrounding lines, which package.json turns off for logs. */
+function scrollTo(editor: vscode.TextEditor, top: number): void {
+  editor.revealRange(new vscode.Range(top, 0, top, 0), vscode.TextEditorRevealType.AtTop);
 }
 
 /**

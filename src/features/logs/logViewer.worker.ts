@@ -184,7 +184,8 @@ export class LogViewer implements Disposable {
       lines = latestLines(found, limit);
       if (lines.length < found.length) return { lines, starts: 'later' };
     }
-    return begin === undefined ? { lines, starts: file.isCut ? 'later' : 'first' } : { lines };
+    if (begin !== undefined) return { lines };
+    return { lines, starts: file.isCut ? 'later' : 'first' };
   }
 
   /** Yields the lines that pass the filter in batches, newest first. */

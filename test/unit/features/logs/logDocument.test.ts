@@ -46,8 +46,8 @@ function open(heading: readonly string[] = []) {
           { start: { line: editor.top }, end: { line: Math.min(editor.top + 20, lines().length - 1) } },
         ];
       },
-      revealRange({ start }: Range, type?: number) {
-        editor.top = type === undefined ? Math.max(0, start.line - 20) : start.line;
+      revealRange({ start, end }: Range, type?: number) {
+        editor.top = type === undefined ? Math.max(0, end.line - 20) : start.line;
       },
     } as unknown as (typeof editors)[number];
     editors.push(editor);

@@ -164,8 +164,9 @@ journey(
     await window.type('db-1');
     await page.getByRole('button', { name: 'db-1', expanded: true }).waitFor();
 
-    await window.palette('Show Map');
+    await window.command('kubesets.showMap');
     await page.getByRole('button', { name: 'Show as Table' }).waitFor();
+    await page.getByRole('heading', { name: /^Nodes in \S+$/ }).waitFor();
     await assertAccessible(window);
     await window.noToasts();
   },

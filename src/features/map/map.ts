@@ -28,6 +28,8 @@ export interface MapContent {
   /** The label keys that nodes can be grouped by, most useful first. */
   readonly labels: readonly string[];
   readonly groupBy: string;
+  /** Absent while the window has no cluster. */
+  readonly contextLabel?: string;
   /** Why the map of all nodes lacks some pods. */
   readonly denial?: string | undefined;
 }

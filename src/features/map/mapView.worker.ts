@@ -18,7 +18,9 @@ export class MapView {
 
   constructor(groupBy: string | undefined, { view }: RowSources) {
     this.#labels = groupLabels(view.nodes ?? []);
-    this.#groupBy = groupBy ?? this.#labels.find((key) => COMMON_LABELS.includes(key)) ?? '';
+    // The user may have chosen the label in another cluster.
+    const chosen = ['', ...this.#labels].find((key) => key === groupBy);
+    this.#groupBy = chosen ?? this.#labels.find((key) => COMMON_LABELS.includes(key)) ?? '';
   }
 
   /** Marks what must be computed again after a change in the store. */

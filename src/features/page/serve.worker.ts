@@ -88,7 +88,10 @@ class VisiblePages extends DisposableStore {
           ? buildPage(object, query, { session, contextLabel, service, sources, reads })
           : { notice: noticeText(query.subject, session, contextLabel), rows: [] };
         const text = JSON.stringify(page);
-        const update = { ...(text === shown.text ? {} : page), ...mapUpdate(query, object, shown, sources) };
+        const update = {
+          ...(text === shown.text ? {} : page),
+          ...mapUpdate(query, object, shown, { sources, contextLabel }),
+        };
         Object.assign(shown, { text, rows: page.rows, hasFailed: false });
         if (Object.keys(update).length > 0) router.notify(pageChanged, { id: query.id, ...update });
       } catch (error) {
@@ -184,7 +187,7 @@ function mapUpdate(
   { subject, groupBy }: PageQuery,
   object: SetObject | Node | undefined,
   shown: Shown,
-  sources: RowSources,
+  { sources, contextLabel }: { readonly sources: RowSources; readonly contextLabel: string },
 ): Pick<PageUpdate, 'content' | 'change'> {
   const set = object?.kind === 'DaemonSet' ? object : undefined;
   if (subject && !set) return {};
@@ -194,5 +197,5 @@ function mapUpdate(
   }
   shown.map = new MapView(groupBy, sources);
   shown.groupBy = groupBy;
-  return { content: shown.map.content(sources, set) };
+  return { content: { ...shown.map.content(sources, set), contextLabel } };
 }

@@ -7,15 +7,17 @@ export class Tiles {
   readonly scene = new TileScene(this.all, (tile) => this.isShown(tile));
   readonly labels: readonly string[];
   readonly groupBy: string;
+  readonly contextLabel: string | undefined;
   readonly denial: string | undefined;
   /** The names of the tiles to draw again, or undefined if the layout has changed. */
   changed: Set<string> | undefined;
   /** The state that the user has chosen in the legend. */
   highlighted: TileState | undefined;
 
-  constructor({ tiles, labels, groupBy, denial }: MapContent) {
+  constructor({ tiles, labels, groupBy, contextLabel, denial }: MapContent) {
     this.labels = labels;
     this.groupBy = groupBy;
+    this.contextLabel = contextLabel;
     this.denial = denial;
     this.update({ tiles, removed: [] });
   }

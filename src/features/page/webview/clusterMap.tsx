@@ -30,7 +30,7 @@ export function ClusterMap({ tiles }: { tiles: Tiles }) {
       <NodeMap
         tiles={tiles}
         renderTable={isTable ? () => <TileTable tiles={tiles} /> : undefined}
-        title={l10n.t('Nodes')}
+        title={tiles.contextLabel ? l10n.t('Nodes in {0}', visible(tiles.contextLabel)) : l10n.t('Nodes')}
         height={innerHeight - HEADER_HEIGHT}
         onOpen={(name) => send({ type: 'showNode', name })}
         onGroup={(groupBy) => send({ type: 'choose', groupBy })}

@@ -44,6 +44,15 @@ describe('the map of all nodes', () => {
     assert.partialDeepStrictEqual(tiles, [{ kernel: '6.12', kubelet: 'v1.37.1' }]);
   });
 
+  test('keeps the chosen label only if this cluster has it', () => {
+    const labels = { [ZONE]: 'a', pool: 'db' };
+    const cluster = new Cluster({ nodes: [node('n1', { labels }), node('n2', { labels })] });
+    assert.deepEqual(
+      ['pool', '', 'rack'].map((chosen) => cluster.map(undefined, chosen).content().groupBy),
+      ['pool', '', ZONE],
+    );
+  });
+
   test("doesn't show nodes as healthy until their pods are listed", () => {
     const cluster = new Cluster({ nodes: [node('n1'), node('n2', { ready: false })] });
     cluster.loading.add('pods');

@@ -108,7 +108,7 @@ export function registerEditor(deps: EditorDeps): Editor {
     renderings,
     overlays,
     setTargets,
-    server: store.add(new ServerDiagnostics()),
+    server: store.add(new ServerDiagnostics(cluster)),
     dispose: () => store.dispose(),
   };
 }

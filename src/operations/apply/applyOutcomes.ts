@@ -6,6 +6,7 @@ import { at } from '../../manifests/yaml/nodes.ts';
 import { parse } from '../../manifests/yaml/parse.ts';
 import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
 import { objectLabel } from '../../plans/model/changeText.ts';
+import { isAboutText } from './isAboutText.ts';
 
 type Failure = Extract<ApplyOutcome, { type: 'failed' }>;
 
@@ -22,7 +23,8 @@ export function firstFailure(
     return outcome?.type === 'failed' ? [{ ...outcome, object }] : [];
   });
   if (!first) return undefined;
-  const more = rest.length > 0 ? l10n.t(' The Problems view has {0} more.', rest.length) : '';
+  const marked = rest.filter(({ error }) => isAboutText(error)).length;
+  const more = marked > 0 ? l10n.t(' The Problems view has {0} more.', marked) : '';
   const label = objectLabel(first.object);
   const problem = sentence(first.error.message.replace(NAME_OF_OBJECT, ''));
   const remedy = /namespaces "[^"]+" not found/.test(problem)

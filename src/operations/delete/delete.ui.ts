@@ -12,6 +12,7 @@ import type { Plan } from '../../plans/plan.ts';
 import { deletesData, hasRisk } from '../../plans/planFacts.ts';
 import { type ClusterRef, shortName } from '../../state/objects/refs.ts';
 import { findTarget, sourcesText, type TargetDeps } from '../../targets/findTarget.ui.ts';
+import { type DiffDeps, showFindings } from '../apply/diffManifest.ui.ts';
 import { openManifests } from '../apply/manifestDocument.ui.ts';
 import { commonTarget, type ConfirmDeps, confirmPlan, type Decision, type Question } from '../confirm.ui.ts';
 import type { OperationOf } from '../operation.ts';
@@ -23,14 +24,17 @@ interface DeleteDeps extends ConfirmDeps {
 
 /** *Delete Manifest Objects* sends all its requests, and then waits until all are gone. */
 export async function deleteManifest(
-  deps: DeleteDeps & TargetDeps,
+  deps: DeleteDeps & TargetDeps & DiffDeps,
   ...args: readonly unknown[]
 ): Promise<void> {
   const title = vscode.l10n.t('Delete Manifest Objects');
   const target = await findTarget(deps, args, { title, changes: true, needs: 'names' });
-  const objects = (await openManifests(target, deps.worker, 'names')).flatMap((manifest) => manifest.objects);
+  const manifests = await openManifests(target, deps.worker, 'names');
+  const objects = manifests.flatMap((manifest) => manifest.objects);
   const { where } = target;
   await deleteObjects(deps, where, { objects, namespace: where.namespace }, { sources: sourcesText(target) });
+  // The server's errors may have been about the deleted objects, such as a field that can't change.
+  showFindings(deps, manifests, []);
 }
 
 /** Deletes the selected sets and retained claims. The user can keep a set's claims or pods. */

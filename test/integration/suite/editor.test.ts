@@ -231,8 +231,10 @@ spec:
     await until('the Service is missing again', isMissing);
   });
 
-  it('shows server errors until the text changes', async () => {
-    const server = new ServerDiagnostics();
+  it('shows server errors until the text or the context changes', async () => {
+    const changed = new vscode.EventEmitter<void>();
+    const cluster = { context: 'test', onDidChange: changed.event };
+    const server = new ServerDiagnostics(cluster);
     try {
       const { document } = await openText(broken);
       const manifest = parse(document.getText());
@@ -244,7 +246,12 @@ spec:
           .filter(({ message }) => message === 'no such thing')
           .map(({ range }) => document.getText(range));
       server.show({ document, manifest }, [outcome]);
+      changed.fire();
       assert.deepEqual(marked(), ['agent:1']);
+      cluster.context = 'prod';
+      changed.fire();
+      assert.deepEqual(marked(), []);
+      server.show({ document, manifest }, [outcome]);
       const edit = new vscode.WorkspaceEdit();
       edit.insert(document.uri, new vscode.Position(0, 0), '# changed\n');
       await vscode.workspace.applyEdit(edit);

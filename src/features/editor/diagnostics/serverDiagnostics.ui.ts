@@ -1,16 +1,27 @@
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../../base/disposable.ts';
+import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { Manifest } from '../../../manifests/yaml/parse.ts';
 import type { ApplyOutcome } from '../../../plans/model/applyOutcome.ts';
 import { toRange } from '../ranges.ui.ts';
 import { serverFindings } from './serverFindings.ts';
 
-/** Shows the errors and warnings from the last apply operation until the document is edited or closed. */
+/**
+ * Shows the errors and warnings from the last apply operation until the document is edited or closed, or the
+ * window has another context.
+ */
 export class ServerDiagnostics extends DisposableStore {
   readonly #collection = this.add(vscode.languages.createDiagnosticCollection('kubesets-server'));
 
-  constructor() {
+  constructor(cluster: Pick<LiveCluster, 'context' | 'onDidChange'>) {
     super();
+    let { context } = cluster;
+    this.add(
+      cluster.onDidChange(() => {
+        if (context !== undefined && cluster.context !== context) this.#collection.clear();
+        ({ context } = cluster);
+      }),
+    );
     this.add(
       vscode.workspace.onDidChangeTextDocument(({ document, contentChanges }) => {
         // The event also fires on saving, without changes.

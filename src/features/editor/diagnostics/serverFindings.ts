@@ -1,6 +1,7 @@
 import type { TextRange } from '../../../base/text.ts';
 import { findFieldRange } from '../../../manifests/yaml/locate.ts';
 import type { KubeObject, Manifest } from '../../../manifests/yaml/parse.ts';
+import { isAboutText } from '../../../operations/apply/isAboutText.ts';
 import type { ApplyOutcome } from '../../../plans/model/applyOutcome.ts';
 
 /** An error or warning from the API server about a token in a manifest. */
@@ -42,6 +43,7 @@ function locateOutcome(object: KubeObject, outcome: ApplyOutcome): readonly Serv
     case 'unchanged':
       return outcome.warnings.map((warning) => put('warning', leadingPath(object, warning), warning));
     case 'failed':
+      if (!isAboutText(outcome.error)) return [];
       return outcome.causes.length === 0
         ? [put('error', '', outcome.error.message)]
         : outcome.causes.map(({ field, message }) => put('error', field, message));

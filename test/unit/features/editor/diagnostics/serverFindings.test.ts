@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { ErrorData } from '../../../../../src/base/errors.ts';
 import { serverFindings } from '../../../../../src/features/editor/diagnostics/serverFindings.ts';
 import { parse } from '../../../../../src/manifests/yaml/parse.ts';
 import type { ApplyOutcome } from '../../../../../src/plans/model/applyOutcome.ts';
@@ -58,6 +59,28 @@ describe('serverFindings', () => {
 
   it('shows an error without a field at the line with the kind', () => {
     assert.deepEqual(shown(text, fine, failed()), ['error StatefulSet: refused']);
+  });
+
+  it("shows no errors that can end without an edit, but a policy's denial", () => {
+    const count = (error: ErrorData): number => shown(service, { type: 'failed', error, causes: [] }).length;
+    for (const error of [
+      { code: 'invalid', reason: 'Terminating', message: 'Service db is being deleted.' },
+      {
+        code: 'forbidden',
+        message: 'unable to create new content in namespace shop because it is being terminated',
+      },
+      { code: 'forbidden', message: 'services "db" is forbidden: exceeded quota: small' },
+      { code: 'forbidden', message: 'No permission to create services in namespace shop (user ada).' },
+      { code: 'not-found', message: 'namespaces "shop" not found' },
+      { code: 'server', message: 'Server error 500: failed calling webhook "check.example"' },
+    ] as const)
+      assert.equal(count(error), 0, error.message);
+    for (const message of [
+      'admission webhook "check.example" denied the request: no team label',
+      "ValidatingAdmissionPolicy 'team' with binding 'team' denied request: no team label",
+      'pods "db" is forbidden: violates PodSecurity "restricted:latest"',
+    ])
+      assert.equal(count({ code: 'forbidden', message }), 1, message);
   });
 
   it('shows no findings for applied and deferred objects', () => {

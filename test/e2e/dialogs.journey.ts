@@ -45,7 +45,9 @@ journey(
     await item.filter({ hasText: /Click here.*\(protected\)/ }).waitFor();
     assert.match((await item.getAttribute('class')) ?? '', /warning-kind/);
 
-    await window.moreActions('db', 'Delete Workload');
+    await window.palette('Delete Workload');
+    await window.page.getByPlaceholder('Select a StatefulSet or DaemonSet').waitFor();
+    await window.choose('db');
     await window.choose('Delete with Data');
     await page.locator('.dialog-message-detail', { hasText: /will be deleted/ }).waitFor();
     await window.milestone('lose-data');

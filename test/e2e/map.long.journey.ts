@@ -34,7 +34,7 @@ journey(
     await window.until('web', /4\/4 ready/);
 
     const map = window.webview;
-    await window.palette('Show Map');
+    await window.command('kubesets.showMap');
     await map.getByRole('button', { name: 'Show as Table' }).waitFor();
     await map.getByRole('button', { name: 'Ready 12' }).waitFor();
     for (const { zone, name } of nodes) if (zone === 'west-b') await cluster.setNodeReady(name, false);

@@ -141,8 +141,7 @@ journey(
     );
     assert.deepEqual(created, [...created].sort(), 'created in order');
 
-    await window.palette('Copy Password');
-    await window.choose('mongodb');
+    await window.moreActions('mongodb', 'Copy Password');
     await window.toast('Copied the password of user "root" of mongodb/mongodb from Secret mongodb');
     assert.equal(await window.page.evaluate<string>('navigator.clipboard.readText()'), password);
     await window.command('notifications.clearAll');

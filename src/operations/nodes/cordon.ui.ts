@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { pick } from '../../host/quickInput.ts';
-import { rowOf, rowsOf } from '../../host/selection.ts';
+import { highlightedRowOf, rowOf, rowsOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { Named } from '../../plans/model/refs.ts';
 import { clusterRef, type NodeRef } from '../../state/objects/refs.ts';
@@ -38,8 +38,11 @@ export async function selectedNodes(
 ): Promise<Nodes> {
   const [first, ...more] = rowsOf(clicked, selected).filter((row) => row.type === 'node');
   if (first) return [first, ...more];
+  const row = highlightedRowOf(clicked);
+  const highlighted = row?.type === 'node' ? row.name : undefined;
   const choices = worker.request(viewRequests.nodes).then((all) => {
     const nodes = all.filter(({ unschedulable }) => cordoned === undefined || unschedulable === cordoned);
+    nodes.sort((a, b) => Number(b.name === highlighted) - Number(a.name === highlighted));
     if (nodes.length > 0) return nodes.map((node) => ({ label: node.name, node }));
     throw new UserError({
       code: 'no-such-member',

@@ -41,3 +41,10 @@ test('the dialog for several nodes names them in full', async () => {
       .includes(`Selected: ${names.join(', ')}.`),
   );
 });
+
+test('from the palette, Uncordon offers the highlighted node first', async () => {
+  const nodes = ['n1', 'n2'].map((name) => ({ type: 'node', context: 'ctx', name, unschedulable: true }));
+  fake.reset('n2', 'Uncordon');
+  await uncordonNode(fakePlanner({ other: () => nodes }).deps, { highlighted: nodes[1] });
+  assert.match(fake.texts('pick').join(), /n2.*n1/s);
+});

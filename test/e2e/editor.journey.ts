@@ -168,3 +168,32 @@ journey(
     await window.noToasts();
   },
 );
+
+journey(
+  'snippet-values',
+  "Tab moves to a snippet's next value, although another file has a similar word",
+  {
+    files: { 'other.yaml': 'hostPath: database\n', 'new.yaml': '# The database\n' },
+    settings: { 'editor.quickSuggestions': undefined, 'editor.wordBasedSuggestions': undefined },
+  },
+  async ({ window }) => {
+    const { page } = window;
+    await window.openFile('other.yaml');
+    await window.openFile('new.yaml');
+    await window.idle();
+    await window.goTo(2, 1);
+    await page.keyboard.type('k8s-statefulset', { delay: 20 });
+    await page.locator('.suggest-widget .monaco-list-row.focused', { hasText: /^StatefulSet/ }).waitFor();
+    await page.keyboard.press('Tab');
+    await untilPasses(async () => assert.match(await window.editorText(), /kind: StatefulSet/));
+    for (const value of ['db', '2', '60', '999', 'http', '80']) {
+      // Suggestions appear only for a person's pace.
+      await page.keyboard.type(value, { delay: 150 });
+      await window.idle();
+      await page.keyboard.press('Tab');
+    }
+    await untilPasses(async () =>
+      assert.match(await window.editorText(), /name: db\n[^]*name: http\n +port: 80\n[^]*replicas: 2\n/),
+    );
+  },
+);

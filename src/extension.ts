@@ -120,7 +120,12 @@ function registerFeatures(context: vscode.ExtensionContext, register: Register, 
   void views.whenVisible('sets').then(() => completeStep('see'));
   // Register these early, because VS Code can restore editors before a command runs.
   register(registerInstallGuides());
-  const liveEdits = register(new LiveEdits(workspaceState, log));
+  const liveEdits = register(
+    new LiveEdits(workspaceState, log, async (edit) => {
+      const { newEdit, readCurrent } = await import('./operations/edit/applyEdit.ui.ts');
+      return newEdit(await readCurrent({ worker }, edit));
+    }),
+  );
   register(offerMongoDB());
   register(registerTools({ worker, lint: editor.lintText }));
   register(rememberForwards({ worker, forwards, views, workspaceState, log }));

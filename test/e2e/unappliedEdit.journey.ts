@@ -117,3 +117,45 @@ journey(
     await window.noToasts();
   },
 );
+
+journey(
+  'reverted-edit',
+  'Revert File shows the workload after the window was reloaded',
+  {},
+  async ({ window, cluster }) => {
+    const namespace = 'reverted-edit';
+    const untilText = (pattern: RegExp): Promise<void> =>
+      untilPasses(async () => assert.match(await window.editorText(), pattern));
+    await cluster.create(namespace, statefulSet('draft', 0));
+    await window.openView('Kube Sets');
+    await window.row(namespace).waitFor();
+    await window.menu('draft', 'Edit Workload');
+    await untilText(/^# The live StatefulSet/);
+    await replaceText(window, 'busybox:1.37', 'busybox:mine');
+    await window.untilBackedUp('busybox:mine');
+    await window.idle();
+    await window.reload();
+    await cluster.patch('sts', 'draft', namespace, { spec: { minReadySeconds: 7 } });
+    const applyLens = window.page.locator('.codelens-decoration', { hasText: 'Apply Changes' });
+    await applyLens.waitFor();
+
+    await window.command('workbench.action.files.revert');
+    await untilText(/^# The live StatefulSet[^]*busybox:1.37[^]*minReadySeconds: 7/);
+    await applyLens.waitFor({ state: 'detached' });
+    await window.focusEditor();
+    await window.page.keyboard.press('Control+Z');
+    await untilText(/busybox:mine/);
+    await window.palette('File: Save');
+    assert.doesNotMatch((await window.dialog('Cancel')).detail, /minReadySeconds/);
+
+    await window.idle();
+    await window.command('workbench.action.files.revert');
+    await untilText(/busybox:1.37/);
+    await replaceText(window, 'minReadySeconds: 7', 'minReadySeconds: 8');
+    await window.palette('File: Save');
+    await window.dialog('Apply');
+    await untilPasses(async () => assert.deepEqual(await window.tabs(), []));
+    const { spec } = (await cluster.get<LiveSet>('statefulset', 'draft', namespace)) ?? assert.fail();
+    assert.partialDeepStrictEqual(spec, { minReadySeconds: 8 });
+  },
+);

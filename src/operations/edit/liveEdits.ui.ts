@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../base/disposable.ts';
+import { UserError, withRemedy } from '../../base/errors.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { withoutIcons, withoutLinks } from '../../base/visible.ts';
 import { type CommandId, editLanguage, editScheme } from '../../host/contributions.ts';
@@ -32,6 +33,17 @@ export interface StoredEdit extends Omit<LiveEdit, 'base' | 'replaces'> {
 
 export type StoredEdits = Readonly<Record<'unsavedEdits', readonly StoredEdit[]>>;
 
+/** Returns a new edit of the same object, with its text from the cluster. */
+type ReadAgain = (edit: LiveEdit) => Promise<LiveEdit & { readonly base: string }>;
+
+/** An edit from before a reload, and the one that takes its place when the user reverts the document. */
+interface Revert {
+  readonly restored: LiveEdit;
+  readonly current: LiveEdit;
+  /** Whether the document has the unchanged text of `current`. */
+  isShown?: boolean;
+}
+
 /**
  * The file system of live edits. A file has the text that is applied, and the user's changes exist only in
  * its document. So VS Code marks them as unsaved, and asks before it discards them.
@@ -49,12 +61,15 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
   readonly #savedByUser = new Set<string>();
   /** The IDs of the edits that {@link markSaved} is saving. */
   readonly #settled = new Set<string>();
+  readonly #reverts = new Map<string, Revert>();
+  readonly #readAgain: ReadAgain;
   readonly #state: Stored<StoredEdits>;
   readonly #log: vscode.LogOutputChannel;
   /** The edits of the latest write to `#state`, and its end. */
   #saved: { readonly edits: readonly LiveEdit[]; readonly written: Promise<void> };
 
-  constructor(workspaceState: Stored<StoredEdits>, log: vscode.LogOutputChannel) {
+  constructor(workspaceState: Stored<StoredEdits>, log: vscode.LogOutputChannel, readAgain: ReadAgain) {
+    this.#readAgain = readAgain;
     this.#state = workspaceState;
     this.#log = log;
     this.#saved = { edits: workspaceState.get('unsavedEdits') ?? [], written: Promise.resolve() };
@@ -70,6 +85,7 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
         if (reason === vscode.TextDocumentSaveReason.Manual) this.#savedByUser.add(uri.query);
         else this.#savedByUser.delete(uri.query);
       }),
+      vscode.workspace.onDidChangeTextDocument((event) => this.#followRevert(event)),
       vscode.window.tabGroups.onDidChangeTabs(({ closed }) => {
         for (const id of closed.flatMap(editIdsIn)) this.#forgetIfClosed(id);
         this.#saveState();
@@ -130,9 +146,23 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
     }
   }
 
+  /**
+   * Keeps the base of an edit in step with its document, or applying it would undo the changes of others.
+   * VS Code also reads a file without reverting it, and Undo brings back the text from before a revert.
+   */
+  #followRevert({ document, reason, contentChanges }: vscode.TextDocumentChangeEvent): void {
+    const revert = document.uri.scheme === editScheme ? this.#reverts.get(document.uri.query) : undefined;
+    if (!revert || contentChanges.length === 0) return;
+    const wasShown = revert.isShown;
+    revert.isShown = document.getText() === revert.current.base;
+    if (revert.isShown) this.put(revert.current);
+    else if (wasShown && reason === vscode.TextDocumentChangeReason.Undo) this.put(revert.restored);
+  }
+
   #forgetIfClosed(id: string): void {
     if (allTabs().flatMap(editIdsIn).includes(id)) return;
     this.#edits.delete(id);
+    this.#reverts.delete(id);
     // VS Code keeps a closed document and its findings for minutes.
     const document = vscode.workspace.textDocuments.find(({ uri }) => uri.query === id);
     if (document) void vscode.languages.setTextDocumentLanguage(document, 'plaintext');
@@ -159,13 +189,28 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
   }
 
   stat(uri: vscode.Uri): vscode.FileStat {
-    const { openedAt } = this.#existing(uri);
-    return { type: vscode.FileType.File, ctime: 0, mtime: openedAt, size: this.readFile(uri).length };
+    const { openedAt, base } = this.#existing(uri);
+    const size = typeof base === 'string' ? base.length : 0;
+    return { type: vscode.FileType.File, ctime: 0, mtime: openedAt, size };
   }
 
-  readFile(uri: vscode.Uri): Uint8Array {
-    const { base } = this.#existing(uri);
-    return new TextEncoder().encode(typeof base === 'string' ? base : lostText());
+  async readFile(uri: vscode.Uri): Promise<Uint8Array> {
+    const edit = this.#existing(uri);
+    return new TextEncoder().encode(
+      typeof edit.base === 'string' ? edit.base : await this.#textAfterReload(edit),
+    );
+  }
+
+  async #textAfterReload(restored: LiveEdit): Promise<string> {
+    // An edit without a tab of its own is the old text beside a reloaded one.
+    if (findTabs(restored).length === 0) return lostText();
+    const { set, base } = await this.#readAgain(restored).catch((error: unknown) => {
+      if (!(error instanceof UserError)) throw error;
+      throw vscode.FileSystemError.Unavailable(withoutLinks(withRemedy(error.toData())));
+    });
+    if (this.#edits.has(restored.id))
+      this.#reverts.set(restored.id, { restored, current: { ...restored, set, base } });
+    return base;
   }
 
   async writeFile(uri: vscode.Uri): Promise<void> {
@@ -204,7 +249,7 @@ async function keepUnsaved(uri: vscode.Uri): Promise<boolean> {
   return (await vscode.workspace.applyEdit(insertion)) && vscode.workspace.applyEdit(deletion);
 }
 
-/** Stands for the text of an edit from before a reload, unless VS Code has restored it. */
+/** Stands for the old text of *Reload from Cluster* after a reload of the window. */
 function lostText(): string {
   return `# ${vscode.l10n.t("This text wasn't kept when the window was reloaded.")}\n`;
 }

@@ -13,6 +13,7 @@ import {
   FileSystemError,
   languages,
   TabInputText,
+  TextDocumentChangeReason,
   TextDocumentSaveReason,
   Uri,
   window,
@@ -26,6 +27,7 @@ const { LiveEdits, uriOf } = await import('../../../../src/operations/edit/liveE
 
 const set = { context: 'c', kind: 'StatefulSet', namespace: 'shop', name: 'db', uid: '1' } as const;
 const base = 'apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: db}\n';
+const current = 'apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: db, labels: {by: them}}\n';
 const register = () => ({ dispose: () => undefined });
 Object.assign(Uri, { from: (parts: object) => parts });
 Object.assign(languages, { registerCodeLensProvider: register });
@@ -37,11 +39,16 @@ function openEditor({
   plan = () => planWith(),
   memento = new FakeMemento(),
   isDirty = true,
+  readAgain = () => Promise.resolve({ id: '2', set, contextLabel: 'c', base: current, openedAt: 1 }),
 } = {}) {
   const edit = { id: '1', set, contextLabel: 'c', base, openedAt: 0 };
   const failedSaves: string[] = [];
   const uri = uriOf(edit);
-  const [tabsChanged, willSave] = [new Emitter<object>(), new Emitter<object>()];
+  const [tabsChanged, willSave, changed] = [
+    new Emitter<object>(),
+    new Emitter<object>(),
+    new Emitter<object>(),
+  ];
   let saving: Promise<void> | undefined;
   /** Like VS Code, joins a running save, and stays dirty if the text is rejected or changes meanwhile. */
   const save = (reason = TextDocumentSaveReason.Manual): Promise<void> => {
@@ -71,6 +78,7 @@ function openEditor({
     openTextDocument: () => document,
     registerFileSystemProvider: register,
     onWillSaveTextDocument: willSave.event,
+    onDidChangeTextDocument: changed.event,
     applyEdit: () => Promise.resolve(++document.version > 0),
   });
   const tab = {
@@ -81,7 +89,11 @@ function openEditor({
   };
   const isRestored = memento.keys().length > 0;
   if (isRestored) group.tabs.push(tab);
-  const liveEdits = new LiveEdits(new StoredState(memento, workspaceFormats, assert.fail), {} as never);
+  const liveEdits = new LiveEdits(
+    new StoredState(memento, workspaceFormats, assert.fail),
+    {} as never,
+    readAgain,
+  );
   if (!isRestored) {
     group.tabs.push(tab);
     liveEdits.put(edit);
@@ -117,7 +129,11 @@ function openEditor({
     apply,
     save,
     state,
-    file: () => new TextDecoder().decode(liveEdits.readFile(uri)),
+    file: async () => new TextDecoder().decode(await liveEdits.readFile(uri)),
+    change(next: string, reason?: number) {
+      text = next;
+      changed.fire({ document, reason, contentChanges: [{}] });
+    },
   };
 }
 
@@ -136,7 +152,7 @@ for (const start of ['save', 'apply'] as const) {
       const editor = openEditor(options);
       await editor[start]();
       assert.deepEqual(await editor.state(), { isOpen: true, isDirty: true, errors: [code], runs: 0 });
-      assert.deepEqual([editor.file(), editor.failedSaves], [base, []]);
+      assert.deepEqual([await editor.file(), editor.failedSaves], [base, []]);
     }
   });
 
@@ -207,6 +223,39 @@ test("an unsaved edit can be applied after two reloads, and has only the user's 
   await storedIn(memento, 0);
 });
 
+test("after a reload, Revert File shows the workload, and no later text undoes someone else's change", async () => {
+  const mine = `${base}spec: {replicas: 2}`;
+  const { Undo } = TextDocumentChangeReason;
+  for (const [changes, labels] of [
+    // Compare with Saved only reads the file.
+    [[], undefined],
+    [[[current], [`${current}spec: {replicas: 3}`]], { by: 'them' }],
+    [[[current], [`${current}#`], [current, Undo], [mine, Undo]], undefined],
+  ] as const) {
+    fake.reset('Apply');
+    const memento = new FakeMemento();
+    openEditor({ memento });
+    await storedIn(memento, 1);
+    const editor = openEditor({ memento });
+    assert.equal(await editor.file(), current);
+    for (const [text, reason] of changes) editor.change(text, reason);
+    await editor.apply();
+    await storedIn(memento, 0);
+    const operation = editor.runs[0]?.operation;
+    assert.ok(operation?.type === 'edit');
+    for (const { metadata } of [operation.base, operation.edited])
+      assert.equal(JSON.stringify(metadata?.labels), JSON.stringify(labels));
+  }
+});
+
+test('after a reload, Revert File fails with the reason if the workload is unreadable', async () => {
+  const memento = new FakeMemento();
+  openEditor({ memento });
+  await storedIn(memento, 1);
+  const readAgain = () => Promise.reject(new UserError({ code: 'unreachable', message: 'No connection.' }));
+  await assert.rejects(openEditor({ memento, readAgain }).file(), new FileSystemError('No connection.'));
+});
+
 test('a discarded edit is no longer stored', async () => {
   const memento = new FakeMemento();
   const editor = openEditor({ memento });
@@ -234,7 +283,7 @@ test('text that is typed while the plan runs stays unsaved', async (t) => {
   t.mock.method(window, 'setStatusBarMessage', () => void (editor.document.getText = () => base));
   await editor.apply();
   assert.deepEqual(await editor.state(), { isOpen: true, isDirty: true, errors: [], runs: 1 });
-  assert.equal(editor.file(), applied);
+  assert.equal(await editor.file(), applied);
 });
 
 test('the first line of a live ConfigMap says to change its file, too', () => {

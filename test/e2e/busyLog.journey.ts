@@ -63,12 +63,12 @@ journey(
     await page.keyboard.press('Control+End');
     await write(5_000);
     await untilFollowed(lines);
-    await page.keyboard.press('PageUp');
-    const read = await untilPasses(async () => {
-      const [top, text] = [await topRequest(), await window.editorText()];
-      assert.ok(text.includes(`request ${top + 50} `));
-      return top;
-    });
+    // Clicks the middle of the scroll bar.
+    const { x, y, width, height } = (await editor.boundingBox()) ?? assert.fail();
+    await page.mouse.click(x + width - 8, y + height / 2);
+    await untilPasses(async () => assert.ok((await topRequest()) < lines - 1_000));
+    await window.idle();
+    const read = await topRequest();
     await write(100);
     for (const [run, expected] of [
       [() => action('Pause Log'), /ERROR disk full[^]*\[Paused/],

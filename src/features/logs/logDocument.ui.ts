@@ -7,7 +7,7 @@ import { latestLines, type LogPart, SHOWN, type ShownLine } from './logs.ts';
  * The pause (ms) after an update is a multiple of the time that it took, so that the window has time for
  * other work. VS Code replaces a long text as a whole, which takes much longer than appending to a short one.
  */
-const PAUSE = { least: 100, factor: 4, most: 5_000 };
+const PAUSE = { least: 100, factor: 2, most: 2_000 };
 
 /** The maximum delay (ms) before VS Code reports the scrolling caused by a change of the text. */
 const SCROLL_DELAY_MS = 20;

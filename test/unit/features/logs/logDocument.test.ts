@@ -148,7 +148,7 @@ test('updates less often if an update takes longer', async () => {
   assert.equal(opened.shown.updates, 101);
   Object.assign(opened.shown, { updates: 0, delay: 200 });
   await keepBusy(opened, 1_100, 10);
-  assert.equal(opened.shown.updates, 10);
+  assert.equal(opened.shown.updates, 17);
 });
 
 test('sends no update while the last one is on its way, and then only the latest text', async () => {

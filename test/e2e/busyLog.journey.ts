@@ -63,9 +63,7 @@ journey(
     await page.keyboard.press('Control+End');
     await write(5_000);
     await untilFollowed(lines);
-    // Clicks the middle of the scroll bar.
-    const { x, y, width, height } = (await editor.boundingBox()) ?? assert.fail();
-    await page.mouse.click(x + width - 8, y + height / 2);
+    await window.command('revealLine', { lineNumber: 3_000, at: 'top' });
     await untilPasses(async () => assert.ok((await topRequest()) < lines - 1_000));
     await window.idle();
     const read = await topRequest();

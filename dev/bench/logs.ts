@@ -24,12 +24,16 @@ const SINGLE = 20;
 const SECONDS = 10;
 /** The number of lines that each pod writes per second. */
 const RATE = 200;
-/** The busy logs that a window shows: the number of pods that write, and their total lines per second. */
+/**
+ * The busy logs that a window shows: the number of pods that write, their total lines per second, and the
+ * budget (ms) for the median delay. A tab has 5,000 lines, unless a filter for the new lines makes it short.
+ */
 const BUSY = [
-  { pods: 1, rate: 90 },
-  { pods: PODS, rate: 90 },
-  { pods: PODS, rate: 1_000 },
+  { pods: 1, rate: 90, budget: 1_000 },
+  { pods: PODS, rate: 90, budget: 1_000 },
+  { pods: PODS, rate: 1_000, budget: 1_000 },
   { pods: PODS, rate: PODS * RATE },
+  { pods: PODS, rate: 90, budget: 200, filter: 'short' },
 ];
 /** A frame that takes this long (ms) has missed its turn at 60 Hz. */
 const LATE_FRAME = 25;
@@ -158,7 +162,12 @@ async function inWindow(cluster: Cluster, pods: Pods): Promise<BenchResult[]> {
     });
     const results = [lateFrames('no new lines', await frameTimes(window))];
     for (const busy of BUSY) {
-      const name = `${busy.rate} lines/s of ${busy.pods} of ${PODS} pods`;
+      const name = `${busy.rate} lines/s of ${busy.pods} of ${PODS} pods${busy.filter ? ', short log' : ''}`;
+      if (busy.filter) {
+        await window.palette('Filter Log');
+        await window.type(busy.filter);
+        await eventually('the filter', async () => (await window.editorText()).includes('[Filter:'), 60_000);
+      }
       const [delays, times] = await Promise.all([
         delaysInEditor(window),
         frameTimes(window),
@@ -169,7 +178,7 @@ async function inWindow(cluster: Cluster, pods: Pods): Promise<BenchResult[]> {
           name: `logs: a new line in the editor, p50, ${name}`,
           unit: 'ms',
           ours: round(percentile(delays, 0.5)),
-          note: `until VS Code has changed the document; p99 ${round(percentile(delays, 0.99))} ms of ${delays.length} lines`,
+          note: `until VS Code has changed the document; p99 ${round(percentile(delays, 0.99))} ms of ${delays.length} lines; budget ${busy.budget ?? 'none'}`,
         },
         lateFrames(name, times),
       );
@@ -228,7 +237,8 @@ async function writeEvenly(pods: Pods, busy: (typeof BUSY)[number]): Promise<voi
   for (let turn = 1, written = 0; turn <= SECONDS * turnsPerSecond; turn++) {
     const length = Math.round((turn * busy.rate) / turnsPerSecond) - written;
     written += length;
-    await pods.write(turn % busy.pods, ...Array.from({ length }, () => `at ${Date.now()} ${'.'.repeat(80)}`));
+    const text = `at ${Date.now()} ${(busy.filter ?? '').padEnd(80, '.')}`;
+    await pods.write(turn % busy.pods, ...Array<string>(length).fill(text));
     await sleep(Math.max(0, started + (turn * 1_000) / turnsPerSecond - performance.now()));
   }
 }
@@ -255,13 +265,9 @@ async function readOurs(worker: TestWorker, folder: string): Promise<Reader> {
   });
   const delays: number[] = [];
   const lastLines: string[] = [];
-  let latest = 0;
   worker.client.on(logData, ({ text }) => {
     lastLines.push(...(text.match(/the last .*/g) ?? []));
-    // After a burst, the editor gets some lines a second time. Count them only once.
-    const times = timesOf(text).filter((at) => at > latest);
-    latest = times.at(-1) ?? latest;
-    delays.push(...times.map((at) => Date.now() - at));
+    delays.push(...timesOf(text).map((at) => Date.now() - at));
   });
   await worker.client.request(logRequests.openLog, openLog({ set, containers: [] }, { range: { since: 0 } }));
   return {

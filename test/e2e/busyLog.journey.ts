@@ -63,8 +63,10 @@ journey(
     await page.keyboard.press('Control+End');
     await write(5_000);
     await untilFollowed(lines);
-    await window.command('revealLine', { lineNumber: 3_000, at: 'top' });
-    await untilPasses(async () => assert.ok((await topRequest()) < lines - 1_000));
+    await page.mouse.move(700, 400);
+    const followed = await topRequest();
+    for (let notch = 0; notch < 40; notch++) await page.mouse.wheel(0, -100);
+    await untilPasses(async () => assert.ok((await topRequest()) < followed));
     await window.idle();
     const read = await topRequest();
     await write(100);

@@ -101,7 +101,7 @@ async function useKeyboard({ window }: Journey): Promise<void> {
   await window.accept();
   await assertInSight(window, 'Forwards', /^\d+ → alertmanager…1 /m);
   await window.milestoneInThemes('forward');
-  await window.command('kubesets.copyForwardConnection');
+  await window.palette('Copy Connection String');
   await window.choose(`${alertmanager}-1`);
   await window.toast(/No connection string is available .* Use Copy Address instead/);
   await window.command('notifications.clearAll');

@@ -190,7 +190,6 @@ class FakePicker {
 
 export class TabInputText {}
 export class TabInputTextDiff {}
-export const TextDocumentChangeReason = { Undo: 1, Redo: 2 };
 export const TextDocumentSaveReason = { Manual: 1 };
 export class CompletionItem {}
 export const CompletionItemKind = {};

@@ -9,6 +9,9 @@ import { latestLines, type LogPart, SHOWN, type ShownLine } from './logs.ts';
  */
 const PAUSE = { least: 100, factor: 2, most: 2_000 };
 
+/** After this time (ms), VS Code must have dropped an update. */
+const LOST_AFTER_MS = 120_000;
+
 /** The maximum delay (ms) before VS Code reports the scrolling caused by a change of the text. */
 const SCROLL_DELAY_MS = 20;
 
@@ -104,7 +107,8 @@ export class LogDocument {
       .slice(0, -1)
       .map((line, i) => ({ text: line, end: ends?.[i] ?? Infinity }));
     const lines = starts ? added : this.#lines.concat(added);
-    this.#lines = isNewView ? lines : latestLines(lines, SHOWN);
+    // The notice at the end of a paused log must not cut its text.
+    this.#lines = isNewView || ends?.length === 0 ? lines : latestLines(lines, SHOWN);
     this.#isPartial = (starts ? starts === 'later' : this.#isPartial) || this.#lines.length < lines.length;
     this.#pending = isNewView ? 'view' : (this.#pending ?? 'lines');
     this.#schedule();
@@ -205,7 +209,14 @@ export class LogDocument {
   #schedule(): void {
     const { clock, update } = this.#deps;
     this.#timer?.dispose();
-    if (!this.#pending || this.#sent) return;
+    if (!this.#pending) return;
+    if (this.#sent) {
+      this.#timer = clock.after(this.#sent.at + LOST_AFTER_MS - clock.now(), () => {
+        this.#sent = undefined;
+        this.#schedule();
+      });
+      return;
+    }
     const wait = this.#pending === 'view' ? 0 : this.#pauseEndsAt - clock.now();
     this.#timer = clock.after(Math.max(0, wait), () => {
       if (!this.#sent && !this.#isHeld()) update();

@@ -40,6 +40,8 @@ interface Shown {
   readonly filter: LineFilter | undefined;
   /** The offset of the log's end when it was paused. */
   readonly pausedAt?: number;
+  /** The offset at which the first part ends, so that it has the lines of a reader. */
+  readonly firstEnd?: number;
   /** The offset after the last line that the editor has received. */
   sent?: number;
   /** The matches that lines after `sent` can continue. */
@@ -80,15 +82,16 @@ export class LogViewer implements Disposable {
   }
 
   /**
-   * Applies a view to stored and future lines. If it pauses the log, it stops at the offset `end`.
+   * Applies a view to stored and future lines. Those after the offset `end` follow later, unless it is paused.
    * @throws UserError for an invalid filter
    */
   async show(view: LogView, end = this.#deps.file.end): Promise<void> {
     const filter = compileFilter(view.filter, this.#deps.clock);
     this.#shown?.filter?.dispose();
     const pausedAt = this.#shown?.pausedAt ?? end;
-    this.#shown = { view, filter, ...(view.paused ? { pausedAt } : {}) };
+    this.#shown = { view, filter, ...(view.paused ? { pausedAt } : { firstEnd: end }) };
     await this.flush();
+    if (end < this.#deps.file.end) this.#sendSoon();
   }
 
   /** Yields the stored lines that match the filter. @throws UserError if the filter takes too long */
@@ -175,7 +178,7 @@ export class LogViewer implements Disposable {
     const { file, isMerged } = this.#deps;
     const mark = isMerged ? CONTINUED : '';
     const begin = shown.sent;
-    shown.sent = shown.pausedAt ?? file.end;
+    shown.sent = shown.pausedAt ?? (begin === undefined ? shown.firstEnd : undefined) ?? file.end;
     let lines: readonly ShownLine[] = [];
     for await (const selected of this.#selectBackwards(shown, begin ?? 0, shown.sent)) {
       const found = format(selected, shown.view)

@@ -110,7 +110,9 @@ export class PodLogs {
     // The next command may run before the worker responds.
     log.view = view;
     try {
-      await this.#worker.request(logRequests.viewLog, { id: uri.toString(), view, end: log.document.heldAt });
+      // No line may follow the notice of the end.
+      const end = view.paused || !log.end ? log.document.heldAt : undefined;
+      await this.#worker.request(logRequests.viewLog, { id: uri.toString(), view, end });
     } catch (error) {
       if (log.view === view) log.view = before;
       throw error;
@@ -220,7 +222,7 @@ function end(log: Tab | undefined, error: ErrorData | undefined): void {
   if (!log || log.end) return;
   const notice = `[${error ? withRemedy(error) : vscode.l10n.t('The log ended.')}]\n`;
   log.end = { notice, isFinal: !error || error.code === 'invalid' };
-  log.document.add({ text: notice });
+  log.document.add({ text: notice, ends: [] });
 }
 
 function logUri({ input }: vscode.Tab): string | undefined {

@@ -24,7 +24,10 @@ export function firstFailure(
   });
   if (!first) return undefined;
   const marked = rest.filter(({ error }) => isAboutText(error)).length;
-  const more = marked > 0 ? l10n.t(' The Problems view has {0} more.', marked) : '';
+  const more = [
+    marked > 0 ? l10n.t(' The Problems view has {0} more.', marked) : '',
+    rest.length > marked ? l10n.t(' Further failures: {0}.', rest.length - marked) : '',
+  ].join('');
   const label = objectLabel(first.object);
   const problem = sentence(first.error.message.replace(NAME_OF_OBJECT, ''));
   const remedy = /namespaces "[^"]+" not found/.test(problem)

@@ -1,7 +1,7 @@
 import type { ErrorData } from '../../base/errors.ts';
 
-/** The messages of admission policies, webhooks and Pod Security, unlike those of roles and quotas. */
-const POLICY_DENIAL = /denied (?:the )?request|violates PodSecurity/;
+/** The messages of admission about the object itself, unlike those of roles and quotas. */
+const POLICY_DENIAL = /denied (?:the )?request|violates PodSecurity|usage per \w+ is|can be resized/;
 
 /**
  * Returns whether the editor marks a rejection. A mark stays until the text changes, so errors that can end

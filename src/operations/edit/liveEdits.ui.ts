@@ -40,8 +40,8 @@ type ReadAgain = (edit: LiveEdit) => Promise<LiveEdit & { readonly base: string 
 interface Revert {
   readonly restored: LiveEdit;
   readonly current: LiveEdit;
-  /** Whether the document has the unchanged text of `current`. */
-  isShown?: boolean;
+  /** The document's text before the revert. */
+  readonly restoredText: string | undefined;
 }
 
 /**
@@ -150,13 +150,12 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
    * Keeps the base of an edit in step with its document, or applying it would undo the changes of others.
    * VS Code also reads a file without reverting it, and Undo brings back the text from before a revert.
    */
-  #followRevert({ document, reason, contentChanges }: vscode.TextDocumentChangeEvent): void {
+  #followRevert({ document, contentChanges }: vscode.TextDocumentChangeEvent): void {
     const revert = document.uri.scheme === editScheme ? this.#reverts.get(document.uri.query) : undefined;
     if (!revert || contentChanges.length === 0) return;
-    const wasShown = revert.isShown;
-    revert.isShown = document.getText() === revert.current.base;
-    if (revert.isShown) this.put(revert.current);
-    else if (wasShown && reason === vscode.TextDocumentChangeReason.Undo) this.put(revert.restored);
+    const text = document.getText();
+    if (text === revert.current.base) this.put(revert.current);
+    else if (text === revert.restoredText) this.put(revert.restored);
   }
 
   #forgetIfClosed(id: string): void {
@@ -208,8 +207,11 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
       if (!(error instanceof UserError)) throw error;
       throw vscode.FileSystemError.Unavailable(withoutLinks(withRemedy(error.toData())));
     });
+    const restoredText = vscode.workspace.textDocuments
+      .find(({ uri }) => uri.query === restored.id)
+      ?.getText();
     if (this.#edits.has(restored.id))
-      this.#reverts.set(restored.id, { restored, current: { ...restored, set, base } });
+      this.#reverts.set(restored.id, { restored, restoredText, current: { ...restored, set, base } });
     return base;
   }
 

@@ -38,7 +38,8 @@ export function missingPod(
   sources: MemberSources,
   known: readonly Reason[] = [],
 ): StateFacts {
-  const rejected = sources.rejectedPod?.(set.meta.uid, member);
+  const last = sources.rejectedPod?.(set.meta.uid, member);
+  const rejected = last && last.meta.created >= (set.templateWrite?.at ?? 0) ? last : undefined;
   const reasons = [...known, ...creationFailure(set, member, sources, rejected !== undefined)];
   if (reasons.length === 0) reasons.push(...vacancyReasons(member, sources));
   if (rejected) reasons.push(podFailure(rejected));

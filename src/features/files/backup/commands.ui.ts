@@ -71,7 +71,7 @@ export async function restoreSet(deps: Deps, arg?: unknown): Promise<void> {
   const set = await selectedSet(worker, arg, vscode.l10n.t('Restore'), 'StatefulSet');
   const undoing = { type: 'undoRestore', set, image: settings.cluster.debugImage } as const;
   // Whatever rules out going back for this set, rather than for its marks, rules out any restore.
-  await assertPossible(deps, set, [undoing], { isAnyRefusalFinal: true });
+  await assertPossible(deps, set, [undoing]);
   const unfinished = await worker.request(fileRequests.unfinishedRestore, set);
   if (unfinished && (await wantsToGoBack(set, unfinished))) {
     const remark = await confirmCopy(deps, set, {

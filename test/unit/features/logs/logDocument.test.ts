@@ -168,6 +168,26 @@ test('sends no update while the last one is on its way, and then only the latest
   assert.deepEqual([shown.updates, shown.text], [3, numbered(0, 1_100, 'second ')]);
 });
 
+test('goes on if VS Code has dropped an update', async () => {
+  const { log, shown, show } = open();
+  await show(part(0, 10));
+  shown.delay = 1e9;
+  log.add(part(10, 11));
+  await pass(100);
+  shown.delay = 0;
+  log.add(part(11, 12));
+  await pass(120_100);
+  assert.equal(shown.text, numbered(0, 12));
+});
+
+test("the notice of a paused log's end keeps all its lines", async () => {
+  const { log, shown, show } = open();
+  await show(part(0, 6_000));
+  log.add({ text: '[Ended]\n', ends: [] });
+  await pass(100);
+  assert.equal(shown.text, `${numbered(0, 6_000)}[Ended]\n`);
+});
+
 test('goes on after an update that changes nothing, which VS Code never reports', async () => {
   const { log, shown, show } = open();
   await show(part(0, 10));

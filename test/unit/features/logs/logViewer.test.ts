@@ -157,6 +157,16 @@ test('identifies a line in every view, and can pause the log there', async () =>
   assert.equal(log.text(), 'größer\n{"msg":"wanted 😀"}\n[Paused. Use Resume Log to show new lines.]\n');
 });
 
+test("a new view starts with a reader's lines, and the later ones follow", async () => {
+  using log = await viewer(false);
+  await log.write('read', ...Array<string>(6_000).fill('later'));
+  await log.viewer.show({ ...view, paused: true });
+  await log.viewer.show(view, log.parts.at(-1)?.ends?.[0]);
+  assert.equal(log.text(), 'read\n');
+  log.clock.advance(500);
+  await until('the later lines', () => log.text().endsWith('later\n'));
+});
+
 test('sends new lines soon, but pauses longer after many of them', async () => {
   using log = await viewer(false);
   await log.write('begin');

@@ -13,7 +13,6 @@ import {
   FileSystemError,
   languages,
   TabInputText,
-  TextDocumentChangeReason,
   TextDocumentSaveReason,
   Uri,
   window,
@@ -74,7 +73,7 @@ function openEditor({
     tabGroups: { all: [group], close, onDidChangeTabs: tabsChanged.event },
   });
   Object.assign(workspace, {
-    textDocuments: [],
+    textDocuments: [document],
     openTextDocument: () => document,
     registerFileSystemProvider: register,
     onWillSaveTextDocument: willSave.event,
@@ -130,9 +129,9 @@ function openEditor({
     save,
     state,
     file: async () => new TextDecoder().decode(await liveEdits.readFile(uri)),
-    change(next: string, reason?: number) {
+    change(next: string) {
       text = next;
-      changed.fire({ document, reason, contentChanges: [{}] });
+      changed.fire({ document, contentChanges: [{}] });
     },
   };
 }
@@ -225,12 +224,11 @@ test("an unsaved edit can be applied after two reloads, and has only the user's 
 
 test("after a reload, Revert File shows the workload, and no later text undoes someone else's change", async () => {
   const mine = `${base}spec: {replicas: 2}`;
-  const { Undo } = TextDocumentChangeReason;
   for (const [changes, labels] of [
     // Compare with Saved only reads the file.
     [[], undefined],
-    [[[current], [`${current}spec: {replicas: 3}`]], { by: 'them' }],
-    [[[current], [`${current}#`], [current, Undo], [mine, Undo]], undefined],
+    [[current, `${current}spec: {replicas: 3}`], { by: 'them' }],
+    [[current, `${current}#`, current, mine], undefined],
   ] as const) {
     fake.reset('Apply');
     const memento = new FakeMemento();
@@ -238,7 +236,7 @@ test("after a reload, Revert File shows the workload, and no later text undoes s
     await storedIn(memento, 1);
     const editor = openEditor({ memento });
     assert.equal(await editor.file(), current);
-    for (const [text, reason] of changes) editor.change(text, reason);
+    for (const text of changes) editor.change(text);
     await editor.apply();
     await storedIn(memento, 0);
     const operation = editor.runs[0]?.operation;

@@ -4,7 +4,7 @@ import type { Pod, SetObject } from '../../../../src/state/objects/objects.ts';
 import type { Store } from '../../../../src/state/store/store.ts';
 import { rowCause } from '../../../../src/views/rows/rowCause.ts';
 import { setRow } from '../../../../src/views/rows/setRows.ts';
-import { daemonSet, node, pod, rowSources, statefulSet, warning } from '../../state/support.ts';
+import { daemonSet, node, NOW, pod, rowSources, statefulSet, warning } from '../../state/support.ts';
 
 const rejection = (reason: string, why: string) => ({
   phase: 'Failed',
@@ -52,4 +52,11 @@ test("the controller's failure to create the next pod replaces the rejection", (
   const show = follow(set, { statefulsetWarnings: [denied] });
   show(pod('web-0', set, sysctl));
   assert.match(show() ?? '', /"db" not found/);
+});
+
+test("a missing pod doesn't get the rejection of one from before the last template", () => {
+  const set = { ...statefulSet({ spec: { replicas: 1 } }), templateWrite: { manager: 'helm', at: NOW } };
+  const show = follow(set);
+  show(pod('web-0', set, sysctl));
+  assert.equal(show(), undefined);
 });

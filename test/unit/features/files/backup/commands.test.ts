@@ -14,6 +14,7 @@ const restore = restoring(await fakeBackup());
 const plans = {
   backUp: await database().plan(backingUp),
   restore: await database().plan(restore),
+  noUndo: await database().plan({ type: 'undoRestore', set: restore.set, image: restore.image }),
   deleting: await database().plan({ ...restore, mayDeleteFirst: true }),
 };
 
@@ -22,6 +23,8 @@ async function run(command: typeof restoreSet, answers: Record<string, unknown>,
   const { services, runs } = fakePlanner({
     plan(operation) {
       if (operation.type === 'backUp') return plans.backUp;
+      if (operation.type === 'undoRestore' && !answers[fileRequests.unfinishedRestore.method])
+        return plans.noUndo;
       return 'mayDeleteFirst' in operation ? plans.deleting : plans.restore;
     },
     results,

@@ -82,7 +82,7 @@ export class LogViewer implements Disposable {
   }
 
   /**
-   * Applies a view to stored and future lines. Those after the offset `end` follow later, unless it is paused.
+   * Applies a view to stored and future lines. Unless it is paused, those after `end` follow later.
    * @throws UserError for an invalid filter
    */
   async show(view: LogView, end = this.#deps.file.end): Promise<void> {

@@ -288,7 +288,7 @@ test('the first line of a live ConfigMap says to change its file, too', () => {
   const live = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'db' } };
   const target = { set: { ...set, kind: 'ConfigMap' }, contextLabel: 'prod', version: '1.34', live } as const;
   assert.equal(
-    (newEdit(target).base as string).split('\n')[0],
+    newEdit(target).base.split('\n')[0],
     '# The live ConfigMap in prod. If it comes from a file, change that file, too. Saving shows the plan.',
   );
 });

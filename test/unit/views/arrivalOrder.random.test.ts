@@ -14,7 +14,7 @@ import { Store } from '../../../src/state/store/store.ts';
 import { fc } from '../../support/fastCheck.ts';
 import { rounds } from '../../support/seed.ts';
 import { FakeClock } from '../fakeClock.ts';
-import { NOW } from '../state/support.ts';
+import { node, NOW, rowSources } from '../state/support.ts';
 import { clusters, SETS, type ClusterObjects } from './randomCluster.ts';
 
 const TREES: readonly TreeName[] = ['sets', 'nodes'];
@@ -22,6 +22,8 @@ const RETAINED = [
   formatKey({ type: 'retained', context: 'ctx', name: 'shop' }),
   formatKey({ type: 'group', context: 'ctx', uid: SETS[0].meta.uid, group: 'retainedVolumes' }),
 ];
+/** A map chooses its label once, from the nodes at that time. */
+const WITH_DISKS = rowSources({ nodes: ['n1', 'n2'].map((name) => node(name, { labels: { disk: 'ssd' } })) });
 
 /**
  * A window with all rows expanded and all maps open. Like the real one, it learns of changes only from the
@@ -63,7 +65,7 @@ class FakeWindow {
       }
     });
     this.#maps = [undefined, ...SETS.filter((set) => set.kind === 'DaemonSet')].map((set) => {
-      const view = new MapView('disk', this.#service.sources);
+      const view = new MapView('disk', WITH_DISKS);
       this.store.onDidChange((change) => view.touch(change));
       const current = () => (set && this.store.set(set.meta.uid)) ?? set;
       const items = updateMap(new Map(), view.content(this.#service.sources, current() as typeof set));

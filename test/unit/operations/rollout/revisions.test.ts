@@ -65,7 +65,12 @@ test('a revision shows the values of its variables, but no credential, and calls
   const items = (await mock.calls[0]?.arguments[0]) as unknown as { detail: string }[];
   assert.deepEqual(
     items.map(({ detail }) => detail),
-    ['main: env[LEVEL].value info → debug', 'main: env[DB_PASS].value', 'main: env[URL].value', 'Restarted'],
+    [
+      'main: env[LEVEL].value info → debug',
+      'main: env[DB_PASS].value changed',
+      'main: env[URL].value changed',
+      'Restarted',
+    ],
   );
 });
 

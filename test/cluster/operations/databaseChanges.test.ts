@@ -154,7 +154,7 @@ describe('a change of version', () => {
       untilPasses(async () =>
         assert.deepEqual((await worker.all('sets')).filter(isSetRow).map(progressText), [text]),
       );
-    await shows('');
+    await shows('on hold');
     await here.change('db', withImage('db:2'));
     await shows('2/4 updated · rollout on hold');
     assert.match(

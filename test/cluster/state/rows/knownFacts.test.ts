@@ -73,11 +73,11 @@ test("a pod that returns after a scale-down wasn't re-created", async (t) => {
   const { kubectl, connect } = await setUp(t, { replicas: 2 });
   const { rows, untilSet } = await connect();
   const durations = async () => (await rows()).filter(isMember).map((row) => 'recreatedIn' in row);
-  await untilSet(/^2\/2 ready$/);
+  await untilSet(/^2\/2 ready · created [^·]+$/);
   await kubectl('scale', 'statefulset/db', '--replicas=1');
   await eventually('one pod', async () => (await durations()).length === 1);
   await kubectl('scale', 'statefulset/db', '--replicas=2');
-  await untilSet(/^2\/2 ready$/);
+  await untilSet(/^2\/2 ready · created [^·]+$/);
   await kubectl('delete', 'pod/db-0');
   await eventually('the re-creation', async () => (await durations())[0]);
   assert.deepEqual(await durations(), [true, false]);

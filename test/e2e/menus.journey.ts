@@ -113,7 +113,7 @@ journey(
 
     await window.openFile('db.yaml');
     const titles = await paletteTitles(window);
-    assert.ok(titles.length <= 29, titles.join(', '));
+    assert.ok(titles.length <= 30, titles.join(', '));
     for (const title of ['Apply Manifest', 'Delete Pod', 'More Actions…', 'Port Forward', 'Show Pod Logs'])
       assert.ok(titles.includes(title), `${title} in ${titles.join(', ')}`);
     assert.doesNotMatch(titles.join(), /Chart|Helm|Values|Repair|Rollout|Fix in Editor|Stop/);

@@ -113,7 +113,8 @@ journey(
 
     await window.openFile('db.yaml');
     const titles = await paletteTitles(window);
-    assert.ok(titles.length <= 30, titles.join(', '));
+    // VS Code adds a command for each view.
+    assert.ok(titles.filter((title) => !title.startsWith('Focus on')).length <= 30, titles.join(', '));
     for (const title of ['Apply Manifest', 'Delete Pod', 'More Actions…', 'Port Forward', 'Show Pod Logs'])
       assert.ok(titles.includes(title), `${title} in ${titles.join(', ')}`);
     assert.doesNotMatch(titles.join(), /Chart|Helm|Values|Repair|Rollout|Fix in Editor|Stop/);
